@@ -4,6 +4,7 @@ the Markdown and the terminal all say it through this file."""
 from typing import Any
 
 from bench.compare import evidence, load_tools, rates, words
+from bench.compare.cloud_disk import CloudDisk
 from bench.compare.evidence import FIELDS
 from bench.compare.model import CLOUD, FOREIGN, MACHINE, OBJECT, UNTRIED, VIEWS, VOLUME
 from bench.compare.numbers import Pen
@@ -115,6 +116,13 @@ def untried(report: Data) -> list[str]:
     return out
 
 
+def provisioned(report: Data) -> list[str]:
+    """A sentence for each row whose volume in the cloud has more than the included speed."""
+    how = "priced" if report["settings"].get(FOREIGN[VOLUME]) else "modelled and priced"
+    return [f"For {row['title']}, the cloud's volume is {how} as gp3 with {disk.words()}." for row in report["rows"]
+            if (disk := CloudDisk(**row["cloud_disk"])) != CloudDisk()]
+
+
 def warnings(report: Data) -> list[str]:
     """What must be said beside the answers."""
     rows, out = report["rows"], failures(report)
@@ -133,4 +141,4 @@ def warnings(report: Data) -> list[str]:
                    "--seconds makes that more certain.")
     if not report["settings"].get("finished", True):
         out.append("This run was interrupted: rows or runs are missing.")
-    return out + untried(report) + above_raw(report) + load_tools.notes(report["settings"])
+    return provisioned(report) + out + untried(report) + above_raw(report) + load_tools.notes(report["settings"])

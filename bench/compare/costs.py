@@ -3,6 +3,7 @@
 import pathlib
 
 from bench.common.documents import parse_toml
+from bench.compare.cloud_disk import CloudDisk
 
 SECONDS_A_MONTH = 2_628_000
 REGION = "us-east-1"  # of prices that name none
@@ -68,8 +69,16 @@ def clouds_month(prices, workload, reads, writes, each=ONE_PUT):
 def volume_month(prices, workload, reads, writes):
     price, rules = _rule(prices, "volume"), prices["rules"]
     peak = (reads + writes) / SECONDS_A_MONTH * rules["peak"]
-    out = {"storage": workload.stored_gb / rules["fill"] * price["gb_month"],
+    bought_gb, more_mib = workload.stored_gb / rules["fill"], 0
+    if workload.demand:
+        month = workload.reads_per_month + workload.writes_per_month
+        disk = CloudDisk.of(workload.demand, (reads + writes) / month if month else 1)
+        peak, bought_gb = disk.iops, max(bought_gb, disk.least_gb)
+        more_mib = disk.mib_per_second - price.get("mib_s_included", disk.mib_per_second)
+    out = {"storage": bought_gb * price["gb_month"],
            "operations": max(0.0, peak - price.get("iops_included", 0)) * price.get("iops_month", 0)}
+    if more_mib > 0:
+        out["throughput"] = more_mib * price["mib_s_month"]
     if workload.server:
         out["server"] = prices["server"]["month"]
     return out

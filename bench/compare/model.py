@@ -76,6 +76,14 @@ class Need:
 
 
 @dataclasses.dataclass(frozen=True)
+class Demand:
+    """What a job's stated rate asks of a disk."""
+
+    iops: float
+    mib_per_second: float
+
+
+@dataclasses.dataclass(frozen=True)
 class Workload:
     """A month of the row's work, for the price. `server`: users are elsewhere, so that a volume needs
     a machine that serves them; a bucket is reached as it is."""
@@ -88,6 +96,7 @@ class Workload:
     # The operation whose requests, as the server counted them, are what one write costs with objects;
     # none: a write is one PUT. A read is one GET.
     write_operation: str | None = None
+    demand: Demand | None = None  # of a user's job in its busy times; else prices.toml's `peak` estimates them
 
 
 @dataclasses.dataclass(frozen=True)

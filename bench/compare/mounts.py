@@ -8,6 +8,7 @@ import time
 
 from bench.common.mount_table import mounts_in, unmount_lazily
 from bench.common.processes import BenchError, Child
+from bench.compare.cloud_disk import profile_arguments
 from bench.compare.model import UNTRIED
 
 ATTACH_TOOLS = ("losetup", "mount", "umount", "blkid", "wipefs")
@@ -53,7 +54,7 @@ def volume(stage, name, size_bytes, filesystem):
 
     def verb(*arguments):
         return run(stage, stage.binary, "volume", *arguments, "--data", stage.data)
-    verb("create", name, str(size_bytes), *(("--profile", stage.profile) if stage.profile else ()))
+    verb("create", name, str(size_bytes), *profile_arguments(stage.profile))
     stage.volumes.append(name)
     stage.on_exit(_detach, stage, name)
     verb("attach", name, "--mkfs", filesystem, "--mount", folder)

@@ -1,11 +1,13 @@
 """From the measurements that are kept to the report, as data: report.json is this, and the pages show nothing
 that is not in it. Its shape: report.schema.json."""
 
+import dataclasses
 import datetime
 import statistics
 
 from bench.common.stats import BUSY_SHARE_MAX
 from bench.compare import advice, ceilings, costs, flips, jobs, latency, ratios, rows, spread, trial, verdict, watch
+from bench.compare.cloud_disk import CloudDisk
 from bench.compare.model import BOTH, CLOUD, FOREIGN, MACHINE, OBJECT, RAW, SIDES, UNTRIED, VIEWS, VOLUME
 from bench.compare.spread import summary
 from bench.compare.verdict import Half
@@ -150,7 +152,9 @@ def row_of(row, store, prices):
         return None
     records = [record for name in sorted(by_point) for record in by_point[name]]
     facts = store.noted(f"{row.name}-facts", [])
-    money = costs.reckon(prices, row.workload, _requests_of_a_write(row, points))
+    provisioned = store.noted("stage", {}).get("provisioned")  # not by earlier versions
+    workload = row.workload if provisioned else dataclasses.replace(row.workload, demand=None)
+    money = costs.reckon(prices, workload, _requests_of_a_write(row, points))
     views = {view: _view(row, view, settings, records, points, facts, money["per_month"]) for view in VIEWS}
     rates = {view: ratios.describe(row, points, views[view][0], _measured_in(settings, view)) for view in VIEWS}
     # The raw disk is only what the halves are held against.
@@ -166,6 +170,7 @@ def row_of(row, store, prices):
             "ratios": rates[MACHINE],
             "cloud_ratios": [one for one in rates[CLOUD] if one["operations_per_second"]["object_to_volume"]],
             "notes": list(row.notes), "untried": _untried(records),
+            "cloud_disk": dataclasses.asdict(CloudDisk.of(workload.demand)),
             "facts": facts, "costs": money, "failures": _failures(records),
             "job_file": jobs.kept_name(row.name) if row.name in settings.get("job_files", ()) else None,
             "verdict": views[MACHINE][1],

@@ -155,7 +155,7 @@ class Schedule:
                 stage.once(f"prepare-{name}", lambda: stage.enter(MACHINE) or prepare(stage) or True)
         if row and row.facts and self.store.noted(f"{row.name}-facts") is None:
             self.store.note(f"{row.name}-facts", [vars(fact) for fact in row.facts(stage)])
-        stage.enter(task.point.view)
+        stage.enter(task.point.view, row and row.workload.demand)
 
     def _measure(self, task: Task) -> None:
         run = task.records[-1]["run"] + 1 if task.records else 1

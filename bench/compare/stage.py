@@ -13,6 +13,7 @@ import time
 
 from bench.common.processes import BenchError, Child, storage_bytes
 from bench.compare import baseline, costs, fio, metrics, mounts
+from bench.compare.cloud_disk import profile_arguments
 from bench.compare.model import CLOUD, MACHINE, MIB, OBJECT, RAW, VOLUME, Load
 from bench.compare.stand_in import StandIn
 from bench.compare.targets import Bucket, Disk, Nbd
@@ -58,8 +59,8 @@ class Stage:
         self._stack = contextlib.ExitStack()
         self._servers, self._admins = [], []  # the first has the bucket and the volumes; a second, the warm volume
         self.view, self.volumes = MACHINE, [NAME]
-        self._made = {}
-        self._about = {"span_bytes": self.span_bytes, "volume_profile": self.profile or "local"}
+        self._made, self._demand = {}, None
+        self._about = {"span_bytes": self.span_bytes, "volume_profile": self.profile or "local", "provisioned": True}
 
     def __enter__(self):
         try:
@@ -143,8 +144,7 @@ class Stage:
         if self._has_raw:
             self._filled(self._raw, "raw")
         if self.profile and not self.device:
-            mounts.run(self, self.binary, "volume", "set", NAME, "--profile", self.profile, "--data",
-                       self.data)
+            mounts.run(self, self.binary, "volume", "set", NAME, *profile_arguments(self.profile), "--data", self.data)
 
     def _filled(self, blocks, name):
         job = blocks.job(FILL, 4, None, self.span_bytes)
@@ -152,19 +152,20 @@ class Stage:
         fio.execute(self.fio, job, self.folder / f"fill-{name}", fio.FILL_SECONDS, self.environment)
         return blocks
 
-    def enter(self, view):
-        """Gives our sides the profiles of a view. On this machine they have those that the options name, if any."""
-        if view == self.view:
+    def enter(self, view, demand=None):
+        """Gives our sides the profiles of a view. On this machine they have those that the options name, if any.
+        demand: what the cloud's volume is provisioned for."""
+        if view == self.view and (view == MACHINE or demand == self._demand):
             return
         self.view = None  # until all is set
         self.profile = CLOUD_PROFILES[VOLUME] if view == CLOUD else self.options.volume_profile
         if self.ours(OBJECT):
             name = CLOUD_PROFILES[OBJECT] if view == CLOUD else self.options.s3_profile or "none"
             mounts.run(self, self.binary, "profile", "set", name, "--data", self.data)
+        limits = profile_arguments(self.profile, demand if view == CLOUD else None)
         for name in self.volumes if self.ours(VOLUME) else ():
-            mounts.run(self, self.binary, "volume", "set", name, "--profile", self.profile or "local", "--data",
-                       self.data)
-        self.view = view
+            mounts.run(self, self.binary, "volume", "set", name, *limits, "--data", self.data)
+        self.view, self._demand = view, demand
 
     def settle(self):
         """Waits until our server writes no more, and gives the bytes that it wrote meanwhile. It collects the garbage

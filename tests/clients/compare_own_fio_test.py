@@ -56,6 +56,12 @@ class OwnFio(unittest.TestCase):
         self.assertEqual(run.returncode, status, run.stderr)
         return run.stdout + run.stderr
 
+    def script(self, name, line):
+        path = self.folder / name
+        path.write_text(f"#!/bin/sh\n{line}\n")
+        path.chmod(0o755)
+        return path
+
     def assert_measured(self):
         (row,) = json.loads((self.out / "report.json").read_text())["rows"]
         self.assertEqual(row["failures"], [])
@@ -76,6 +82,15 @@ class OwnFio(unittest.TestCase):
         for text in (output, page, (self.out / "report.md").read_text()):
             for words in ("[journal] on objects", "Replaced: filename", "Left out: exec_prerun"):
                 self.assertIn(words, text)
+
+    def test_each_row_gets_a_cloud_disk_for_its_rate(self):
+        (self.folder / "my.fio").write_text("[global]\nsize=1m\nbs=128k\n[fast]\nrate_iops=8000\n[free]\nstonewall\n")
+        logging = self.script("strata", f'echo "$@" >>{self.folder}/calls; exec {BINARY} "$@"')
+        output = " ".join(self.compare("--strata", logging, "--profile", "io2").split())
+        self.assertIn("For fast, the cloud's volume is modelled and priced as gp3 with 10,000 IOPS and 1,250", output)
+        self.assertNotIn("failed", output)
+        self.assertRegex((self.folder / "calls").read_text(),
+                         "(?s)gp3 --iops 10000 --throughput 1250M.*gp3 --iops 3000 --throughput 125M")
 
     def test_a_file_is_overwritten_only_when_that_is_allowed_and_it_is_free(self):
         image = self.theirs.with_name("a:b.img")

@@ -77,7 +77,8 @@ class Side:
         if stream.poisson:  # the count itself varies
             least /= 1 + 3 / math.sqrt(figures["operations"])
         if rate < least:
-            few = self.name == OBJECT and rate * stream.wanted_in_flight / stream.clients >= least
+            in_flight = stream.clients if self.name == OBJECT else stream.processes * stream.depth
+            few = rate * stream.wanted_in_flight / in_flight >= least
             found.append(Miss(needed / rate, RATE, f"{where}reaches {numbers.rate(rate)} of {numbers.rate(needed)} "
                                                    "operations a second", busy or few))
         if 0 < stream.limit_us < figures["latency_us"]:

@@ -3,7 +3,7 @@
 import functools
 from collections.abc import Sequence
 
-from bench.compare import costs, numbers
+from bench.compare import cloud_disk, costs, numbers
 from bench.compare.model import BOTH, GIB, VOLUME, Load, Need, Point, Row, Workload
 from bench.compare.own_fio import decision, run, sides
 from bench.compare.own_fio.plan import Direction, Plan, Stream, size_words
@@ -59,9 +59,13 @@ def _caveats(streams: Sequence[Stream]) -> list[str]:
     if any(one.rate_per_second and len(one.directions) > 1 for one in streams):
         out.append("As in fio, a rate is for reads and for writes each, and overrides the mix; rate_iops=700,300 "
                    "gives each its own.")
-    if sum(one.needed_per_second for one in streams) > gp3["iops_included"]:
-        out.append(f"The cloud's {gp3['name']} is modelled with its included {gp3['iops_included']:,} IOPS. More can "
-                   "be bought.")
+    for one in streams:
+        if one.needed_per_second * gp3["latency_ms_typical"] / 1000 >= one.wanted_in_flight:
+            out.append(f"[{one.name}] has {one.wanted_in_flight:,} in flight, too few for its rate on {gp3['name']} "
+                       f"with any IOPS: a request takes about {gp3['latency_ms_typical']} ms. Raise iodepth.")
+    if not any(one.needed_per_second for one in streams):
+        out.append(f"Without a rate to keep, the cloud's {gp3['name']} has its included {gp3['iops_included']:,} IOPS "
+                   f"and {gp3['mib_s_included']} MiB/s. With rate_iops or rate it is provisioned for the job.")
     return out
 
 
@@ -72,7 +76,11 @@ def _workload(streams: Sequence[Stream], stored_bytes: int) -> Workload:
     words += f"{numbers.rate(reads)} reads and {numbers.rate(writes)} writes a second all month"
     if not paced:
         words += ", as an example that decides nothing: the job states no rate"
-    return Workload(words, stored_bytes / GIB, reads * costs.SECONDS_A_MONTH, writes * costs.SECONDS_A_MONTH)
+    demand = cloud_disk.demand(
+        ((way.rate_per_second or one.needed_per_second * way.percent / 100) * share / 100, size)
+        for one in streams if one.needed_per_second for way in one.directions for size, share in way.sizes)
+    return Workload(words, stored_bytes / GIB, reads * costs.SECONDS_A_MONTH, writes * costs.SECONDS_A_MONTH,
+                    demand=demand)
 
 
 def _row(name: str, streams: Sequence[Stream], stored_bytes: int, notes: Sequence[str]) -> Row:

@@ -3,7 +3,7 @@
 import math
 from typing import Any
 
-from bench.compare import baseline, numbers
+from bench.compare import baseline, cloud_disk, numbers
 from bench.compare.at_rate import LONGEST, Part, job_points
 from bench.compare.costs import SECONDS_A_MONTH
 from bench.compare.job_file import CHANGE, READ, Job, Operation
@@ -52,7 +52,8 @@ def _workload(job: Job) -> Workload:
     words = f"{job.stored_gb:,.10g} GB kept; {reads:,.0f} reads and {writes:,.0f} writes a month"
     if job.remote_clients:
         words += "; clients are elsewhere, so a volume needs a machine in front of it"
-    return Workload(words, job.stored_gb, reads, writes, server=job.remote_clients)
+    demand = cloud_disk.demand((job.rate_per_second * one.share, one.bytes) for one in job.operations)
+    return Workload(words, job.stored_gb, reads, writes, server=job.remote_clients, demand=demand)
 
 
 def row(job: Job) -> Row:

@@ -13,7 +13,8 @@ ROOT = pathlib.Path(__file__).resolve().parents[3]
 sys.path.insert(0, str(ROOT))
 
 from bench.common.processes import BenchError  # noqa: E402
-from bench.compare import fio, paced, stand_in  # noqa: E402
+from bench.compare import costs, fio, paced, stand_in  # noqa: E402
+from bench.compare.cloud_disk import CloudDisk  # noqa: E402
 from bench.compare.model import BOTH, GIB, KIB, MIB, OBJECT, VOLUME  # noqa: E402
 from bench.compare.own_fio import catalog, decision, run, sides, values  # noqa: E402
 from bench.compare.rows import user_job  # noqa: E402
@@ -125,6 +126,25 @@ class Translation(Jobs):
         self.assertEqual((sides.object_parts(one), one.needed_per_second), ((16, 64 * MIB), 20_000))
 
 
+class Provisioning(Jobs):
+    def test_the_disk_follows_the_stated_rate_and_is_what_is_priced(self):
+        toml = 'stored_gb=7 rate_per_second={} mean_rate_per_second=1 latency_ms=9 [[operation]] kind="read" size="4K"'
+        for words, disk, dollars in (
+                ("[a] size=7g", CloudDisk(), 0.8), ("[a] size=7g rate_iops=2000", CloudDisk(), 0.8),
+                ("[a] rate_iops=20000", CloudDisk(25_000), 4 + 110), (toml.format(20_000), CloudDisk(25_000), 4 + 110),
+                ("[a] rate_iops_min=20000", CloudDisk(25_000), 4 + 110), (toml.format(4000), CloudDisk(5000), 0.8 + 10),
+                ("[a] bs=1m rate=800m", CloudDisk(4000, 1000), 0.64 + 5 + 35),
+                ("[a] rate_iops=900000", CloudDisk(80_000, 2000), 12.8 + 385 + 75)):
+            (row,) = user_job.rows(self.read(words, "my.fio" if words[0] == "[" else "my.toml"))
+            self.assertEqual(CloudDisk.of(row.workload.demand), disk, words)
+            self.assertAlmostEqual(costs.reckon(costs.load(), row.workload)["per_month"][VOLUME], dollars, msg=words)
+
+    def test_a_queue_too_short_for_the_rate_is_named(self):
+        for depth in (4, 64):
+            (row,) = user_job.rows(self.read(f"[a] rate_iops=20000 iodepth={depth}"))
+            self.assertEqual("Raise iodepth" in " ".join(row.notes), depth == 4)
+
+
 def record(rate, latency_us=100, client_bound=False, others_share=0, failed=None):
     section = {"operations": rate, "operations_per_second": rate, "bytes_per_second": rate, "latency_us": latency_us,
                "median_us": latency_us, "client_bound": client_bound}
@@ -144,6 +164,7 @@ class Decision(Jobs):
                 ("rate_iops=500", record(100), record(200), "neither", "200 of 500"),
                 ("rate_iops=500", record(100), record(200, client_bound=True), "not measured", "fio itself"),
                 ("rate_iops=20000 iodepth=1024", record(4000), record(3000), "not measured", "fio itself"),
+                ("rate_iops=100 numjobs=128", record(100), record(7000), "not measured", "fio itself"),
                 ("latency_target=5ms", record(1), record(900, 6000), OBJECT, "the limit is 5 ms")):
             made = decision.decide(self.group(f"[a] {words}"), {OBJECT: [objects], VOLUME: [volume]}, [],
                                    {OBJECT: 1, VOLUME: 2})

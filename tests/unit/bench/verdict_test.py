@@ -154,7 +154,7 @@ class Comparison(unittest.TestCase):
         self.store.note(f"{name}-facts", [])
         stage = Stage()
         vars(stage).update(options=types.SimpleNamespace(runs=3, flips=False), seconds=0.5, quick=quick, say=str,
-                           folder=None, enter=str, once=lambda *_: None)
+                           folder=None, enter=lambda *_: None, once=lambda *_: None)
         made = schedule.Schedule(stage, self.store, [row], lambda *_: None, 0, lambda: len(self.order) * self.each)
 
         def measure(point):
