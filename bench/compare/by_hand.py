@@ -89,7 +89,12 @@ def _run(job: pathlib.Path, options: argparse.Namespace, stack: contextlib.ExitS
     if not mounted and not re.search(r"(?m)^include (objects|volume)\.inc", text):
         raise BenchError(f"{job} includes neither objects.inc nor volume.inc, so it would not reach the server; "
                          "give it to strata compare --job")
-    program = fio.find(options.fio, () if mounted else ("http", "nbd"))
+    program = fio.find(options.fio, () if mounted else ("http",))
+    try:
+        program = program if mounted else fio.find(options.fio, ("http", "nbd"))
+    except BenchError:
+        raise BenchError(f"{program} lacks the engine nbd; give a fio that has http and nbd with --fio PATH. "
+                         "./dev compare --quick --rows JOB runs without it") from None
     server = RunningServer(options.strata, stack)
     bucket = server.bucket
     environment = server.environment | {"AWS_ACCESS_KEY_ID": bucket.access_key, "AWS_SECRET_ACCESS_KEY": bucket.secret,

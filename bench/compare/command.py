@@ -11,7 +11,8 @@ from bench.common.documents import read_json
 from bench.common.mount_table import remove_folder
 from bench.common.processes import BenchError
 from bench.common.setting import FREE_RESERVE_BYTES, GIB, make_scratch
-from bench.compare import against, fio, jobs, load_tools, markdown, mounts, page, results, schedule, stand_in, terminal
+from bench.compare import (against, fio, jobs, load_tools, markdown, mounts, nbd_job, page, results, schedule, stand_in,
+                           terminal)
 from bench.compare.model import METHOD, MIB
 from bench.compare.options import parse
 from bench.compare.own_fio.plan import SPAN_BYTES_MAX, SPAN_BYTES_MIN
@@ -58,11 +59,13 @@ def _job_span(options):
     return max(SPAN_BYTES_MIN, min(there, SPAN_BYTES_MAX)) if options.job and user_job.plan(options.job) else None
 
 
-def _tools(options, own_fio_job):
-    """nbd_load knows only the built-in jobs, on our own socket."""
-    if stand_in.is_address(options.block_device) if options.block_device else own_fio_job:
-        return load_tools.LoadTools(fio.find(options.fio))
-    return load_tools.find(options.fio, options.strata, needs_nbd=not options.block_device)
+def _tools(options, plan):
+    other = options.block_device
+    tools = load_tools.find(options.fio, options.strata, needs_nbd=not other or stand_in.is_address(other),
+                            built_in=not other and not plan)
+    if plan and tools.for_nbd == fio.NBD_JOB:
+        nbd_job.check(name for group in plan.groups for one in group for name in one.volume_options)
+    return tools
 
 
 def _run(options, store, progress):
@@ -71,7 +74,7 @@ def _run(options, store, progress):
     span = _job_span(options)
     plan = span and user_job.plan(options.job, span)
     settings = _settings(options) | ({"job_span_bytes": span} if plan else {})
-    tools = _tools(options, bool(plan))
+    tools = _tools(options, plan)
     options.out.mkdir(parents=True, exist_ok=True)
     mounts.remove_left_over(options.out, options.strata)
     needed = QUICK_DISK_BYTES if options.quick else FULL_DISK_BYTES

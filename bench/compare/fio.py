@@ -13,6 +13,7 @@ import os
 import pathlib
 import shutil
 import subprocess
+import sys
 
 from bench.common.documents import BadDocument, parse_json
 from bench.common.processes import BenchError, Child, Meter
@@ -26,6 +27,7 @@ ROOT = pathlib.Path(__file__).resolve().parents[2]  # of a checkout, or what an 
 # Debian's fio has no http engine. A checkout builds one (./dev compare), and the packages bring theirs.
 # That of conda-forge has no nbd engine: see load_tools.py.
 OWN_FIO = (ROOT / "build/fio/fio", ROOT.parent.parent / "lib/strata/fio", ROOT / "build/conda/bin/fio")
+NBD_JOB = "nbd_job.py"  # as a Job's program
 GRACE_SECONDS = 60
 FILL_SECONDS = 300
 
@@ -224,7 +226,10 @@ def execute(program, job, files, seconds, environment, logged=False):
                    dataclasses.replace(job, options=job.options | responses.LOGGED) if logged else job)
     name = pathlib.Path(job.program or "fio").name
     chosen = job.sections or [files.name] * job.reads_objects()
-    command = [*(responses.buffered() if logged else ()), job.program or program, "--output-format=json",
+    start = [job.program or program]
+    if job.program == NBD_JOB:
+        start, environment = [sys.executable, "-m", "bench.compare.nbd_job"], environment | {"PYTHONPATH": str(ROOT)}
+    command = [*(responses.buffered() if logged else ()), *start, "--output-format=json",
                f"--output={json_path}", *(f"--section={one}" for one in chosen), job_path]
     try:
         status = _run(command, log, seconds + GRACE_SECONDS,

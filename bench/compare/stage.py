@@ -44,7 +44,7 @@ class Stage:
     def __init__(self, options, folder, say, tools, job_bytes=None):
         """job_bytes: what a job of own_fio/ uses of the volume. It has no raw file."""
         self.options, self.say = options, say
-        self.fio, self._nbd_load = tools.fio, tools.nbd_load
+        self.fio, self.for_nbd = tools.fio, tools.for_nbd
         self.folder = pathlib.Path(folder)
         self.seconds = options.seconds
         self.quick = options.quick
@@ -199,7 +199,7 @@ class Stage:
         return self._nbd(status["listeners"]["nbd_socket"])
 
     def _nbd(self, socket):
-        return Nbd(f"nbd+unix:///{NAME}?socket={socket}", self._nbd_load)
+        return Nbd(f"nbd+unix:///{NAME}?socket={socket}", self.for_nbd)
 
     def ours(self, side):
         """Whether a server of our own works when a side is used."""

@@ -62,7 +62,7 @@ class StandIn:
         self.blocks: Disk | Nbd
         if is_address(target):
             stage.on_exit(_connect(target, _SEVERAL).close)
-            self.blocks = Nbd(target)
+            self.blocks = Nbd(target, stage.for_nbd)
         else:
             self._ask_guard(stage)
             self._claim(stage)

@@ -79,7 +79,7 @@ def view(report: dict[str, Any], name: str) -> str:
 
 def _method(report: dict[str, Any]) -> str:
     if translation(report):
-        return "fio ran the translated job on both sides, at the job's own pace."
+        return "The translated job ran on both sides, at the job's own pace."
     if report["method"] > 1:
         return f"{report['stage'].get('caches', '')} A durable write is timed as one operation.".strip()
     return ("An earlier version measured this run. Latency was judged at full speed, and its range is that over the "

@@ -41,6 +41,12 @@ class Tools(unittest.TestCase):
         self.program("fio", "nbd io_uring")
         self.assertEqual(load_tools.find(None, self.strata), both)
 
+    def test_what_nbd_load_cannot_run_goes_to_a_second_fio_or_to_python(self) -> None:
+        self.assertEqual(load_tools.find(None, self.strata, built_in=False).settings(), {"volume_load": "nbd_job.py"})
+        second = self.program("fio", "nbd io_uring")
+        found = load_tools.find(None, self.strata, built_in=False)
+        self.assertEqual((found, found.settings()), (LoadTools(self.without_nbd, second), {}))
+
     def test_what_is_missing_is_named_with_the_remedy(self) -> None:
         with self.assertRaisesRegex(BenchError, "lacks the engine http.*dev compare"):
             load_tools.find(self.program("other", "nbd io_uring"), self.strata)

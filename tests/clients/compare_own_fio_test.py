@@ -5,12 +5,19 @@ import json
 import os
 import pathlib
 import subprocess
+import sys
 import tempfile
 import unittest
 
 from strata_server import ACCESS_KEY, BINARY, SECRET_KEY, StrataServer
 
 ROOT = pathlib.Path(__file__).resolve().parents[2]
+sys.path.insert(0, str(ROOT))
+
+from bench.common import nbd_wire  # noqa: E402
+from bench.common.processes import BenchError  # noqa: E402
+from bench.compare import fio  # noqa: E402
+
 MIB = 1 << 20
 JOB = """\
 [global]
@@ -51,8 +58,6 @@ class OwnFio(unittest.TestCase):
              self.folder / "my.fio", *arguments], capture_output=True, text=True, timeout=200, cwd=self.folder,
             env=os.environ | {"STRATA_COMPARE_DIR": str(ROOT), "AWS_ACCESS_KEY_ID": ACCESS_KEY,
                               "AWS_SECRET_ACCESS_KEY": SECRET_KEY})
-        if "lacks the engine nbd" in run.stderr:
-            self.skipTest("this fio has no nbd engine")
         self.assertEqual(run.returncode, status, run.stderr)
         return run.stdout + run.stderr
 
@@ -91,6 +96,35 @@ class OwnFio(unittest.TestCase):
         self.assertNotIn("failed", output)
         self.assertRegex((self.folder / "calls").read_text(),
                          "(?s)gp3 --iops 10000 --throughput 1250M.*gp3 --iops 3000 --throughput 125M")
+
+    def test_a_fio_without_the_nbd_engine_will_do(self):
+        real = fio.find(None, ["http"])
+        lacking = self.script("fio", f'[ "$1" != --enghelp ] || exec echo http io_uring; exec {real} "$@"')
+        self.assertIn("came from nbd_job.py", self.compare("--fio", lacking))
+        for run in self.assert_measured()["contests"][0]["points"][1]["runs"]:
+            self.assertIn("nbd_job.py", (self.out / run["raw"].replace(".run.", ".fio.")).read_text())
+            self.assertEqual(run["operations"], run["requests"]["NBD read"] + run["requests"]["NBD write"])
+        (self.folder / "my.fio").write_text("[a]\nthinktime=5\n")
+        self.assertIn("nbd engine runs thinktime", self.compare("--fio", lacking, status=1))
+
+    def test_the_client_in_python_writes_where_and_when_it_is_told_and_hides_no_error(self):
+        server = self.enterContext(StrataServer(environment={"STRATA_VOLUMES": "disk:8M"}))
+
+        def run(**options):
+            job = fio.Job({"uri": server.nbd_uri("disk"), "rw": "write", "bs": MIB // 4, "size": MIB, "numjobs": 2,
+                           "iodepth": 4, "percentile_list": "1:100"} | options, program=fio.NBD_JOB)
+            return fio.checked_jobs(fio.execute(None, job, self.folder / "run", 1, dict(os.environ)))[0]
+        made = run(offset=MIB, offset_increment=2 * MIB, fsync=3, end_fsync=1, rate_iops=10)
+        self.assertEqual([made[name]["total_ios"] for name in ("read", "write", "sync")], [0, 8, 4])
+        self.assertGreaterEqual(made["job_runtime"], 2 * 300)
+        with nbd_wire.Wire(*nbd_wire.parse_address(server.nbd_uri("disk"))) as wire:
+            written = [round(1 - wire.request(nbd_wire.READ, 0, n * MIB, length=MIB).count(0) / MIB, 1)
+                       for n in range(5)]
+        self.assertEqual(written, [0, 1, 0, 1, 0])
+        server.run_verb("volume", "set", "disk", "--latency", "20ms")
+        self.assertGreater(run(rw="randread")["read"]["lat_ns"]["percentile"]["1"], 19e6)
+        with self.assertRaisesRegex(BenchError, "answered with error"):
+            run(offset_increment=8 * MIB)
 
     def test_a_file_is_overwritten_only_when_that_is_allowed_and_it_is_free(self):
         image = self.theirs.with_name("a:b.img")

@@ -137,6 +137,9 @@ def _by_speed(streams: Sequence[Stream], sides: dict[str, Side]) -> Outcome | No
                            + f" in [{streams[n].name}]" * (len(streams) > 1))
             if other == OBJECT and streams[n].clients < streams[n].processes * streams[n].depth:
                 ahead[name] += f", with objects held to {streams[n].clients} clients"
+    slow_client = any(one.get("in_python") and one["client_bound"] for one in sides[VOLUME].figures)
+    if slow_client and list(ahead) != [VOLUME]:
+        return Outcome(UNKNOWN, "the volume's client in Python was at its limit; a fio with the nbd engine may decide")
     if not ahead and any(side.far == FAR for side in sides.values()):
         return _DISTURBED
     return Outcome(next(iter(ahead)) if len(ahead) == 1 else TIE,

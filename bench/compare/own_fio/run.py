@@ -56,9 +56,10 @@ def job(streams: Sequence[Stream], load: Load, side: str, stage: Any) -> fio.Job
         fills = {name: options for objects in map(ObjectSet.of, streams) if objects.read
                  for name, options in objects.sweep(bucket, "write").items()}
         return _object_job(stage, load.rw, sections([sides.on_objects(one, bucket) for one in streams]), fills)
-    engine = stage.blocks(side, load).engine()
+    blocks = stage.blocks(side, load)
+    engine = blocks.engine()
     flush = "fsync" if engine["ioengine"] == "nbd" else "fdatasync"
-    return fio.Job(engine, sections=sections([sides.on_volume(one, flush) for one in streams]))
+    return fio.Job(engine, program=blocks.program, sections=sections([sides.on_volume(one, flush) for one in streams]))
 
 
 def _of_stream(stream: Stream, side: str, result: dict[str, Any]) -> Measurement:
@@ -88,10 +89,11 @@ def parse(streams: Sequence[Stream], side: str, text: str) -> Measurement:
     if len(results) != len(streams):
         raise BenchError(f"fio ran {len(results)} of {len(streams)} sections")
     each = [_of_stream(stream, side, result) for stream, result in zip(streams, results)]
+    in_python = fio.document(text).get("program") == fio.NBD_JOB
     crowded = sum(one.extra["cores"] for one in each) > CORES_SHARE_MAX * len(os.sched_getaffinity(0))
     sections = [{"operations": one.operations, "operations_per_second": one.operations_per_second,
                  "bytes_per_second": one.bytes_per_second, "latency_us": one.latency_us[stream.percentile],
-                 "median_us": one.latency_us["50"],
+                 "median_us": one.latency_us["50"], "in_python": in_python,
                  "client_bound": crowded or one.extra["process_share"] > PROCESS_SHARE_MAX}
                 for stream, one in zip(streams, each)]
     slowest, operations = max(each, key=lambda one: one.latency_us["99"]), sum(one.operations for one in each)

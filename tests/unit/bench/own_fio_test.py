@@ -145,9 +145,9 @@ class Provisioning(Jobs):
             self.assertEqual("Raise iodepth" in " ".join(row.notes), depth == 4)
 
 
-def record(rate, latency_us=100, client_bound=False, others_share=0, failed=None):
+def record(rate, latency_us=100, client_bound=False, others_share=0, failed=None, in_python=False):
     section = {"operations": rate, "operations_per_second": rate, "bytes_per_second": rate, "latency_us": latency_us,
-               "median_us": latency_us, "client_bound": client_bound}
+               "median_us": latency_us, "client_bound": client_bound, "in_python": in_python}
     return {"failed": failed, "others_share": others_share, "steal_share": 0, "disk_disturbed": False,
             "extra": {"sections": [section]}}
 
@@ -156,6 +156,8 @@ class Decision(Jobs):
     def test_the_job_says_what_decides(self):
         for words, objects, volume, winner, why in (
                 ("", record(100), record(900), VOLUME, "9 times as fast"),
+                ("", record(900), record(100, client_bound=True, in_python=True), "not measured", "in Python"),
+                ("", record(100), record(900, client_bound=True, in_python=True), VOLUME, "9 times as fast"),
                 ("", record(100), record(120), "tie", "about as fast"),
                 ("", record(100, others_share=0.5), record(900), "not measured", "disturbed"),
                 ("", record(9000, failed="status 404"), record(900), "not measured", "404"),
