@@ -115,7 +115,10 @@ def _view(row, view, settings, records, points, facts, per_month):
     if row.decide:
         by_side = {side: [one for one in records if (one["side"], one["view"]) == (side, measured_in[side])]
                    for side in BOTH}
-        return [], row.decide(by_side, facts, per_month if view == CLOUD else None) | {"conventional": row.conventional}
+        modelled = measured_in[VOLUME] == CLOUD and not settings.get("volume_profile")
+        bare = [one for one in records if modelled and (one["side"], one["view"]) == (VOLUME, MACHINE)]
+        made = row.decide(by_side, facts, per_month if view == CLOUD else None, bare)
+        return [], made | {"conventional": row.conventional}
     if "method" in settings:
         needs = latency.describe(row, records, view, measured_in)
         records = [one for one in records if one["paced"]]

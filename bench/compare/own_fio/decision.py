@@ -21,6 +21,7 @@ RULE = (
     "rate or misses its latency limit. If both are out, the answer is neither.",
     "A miss is not held against the storage if fio was short of processor time or of clients. The other side is then "
     "the answer only if it was shown to keep up.",
+    "There is no answer for the cloud if the volume misses a rate about as far without the cloud's profile.",
     f"Sections without a rate and a limit ask for speed. A side wins if it is {FASTER} times as fast in one of them, "
     "and the other side is in none.",
     f"Otherwise either will do. As in the cloud, a job with a rate then goes to the side that is {COST_TIE:.0%} "
@@ -121,6 +122,13 @@ def _by_misses(sides: list[Side]) -> Outcome | None:
     return Outcome(NEITHER, why, miss.kind)
 
 
+def _machine_bound(modelled: Side, bare: Side) -> bool:
+    """Whether each miss under a profile is of a rate that is missed about as far without it."""
+    misses = [(miss, other) for miss, other in zip(modelled.misses, bare.misses) if miss]
+    return bool(misses) and all(other and miss.kind == other.kind == RATE and miss.times < FAR_IF_SLIGHT * other.times
+                                for miss, other in misses)
+
+
 def _by_speed(streams: Sequence[Stream], sides: dict[str, Side]) -> Outcome | None:
     """None if no stream asks for speed."""
     free = [n for n, one in enumerate(streams) if not one.needed_per_second and not one.limit_us]
@@ -163,8 +171,9 @@ def _section(stream: Stream, sides: dict[str, Data]) -> Data:
 
 
 def decide(streams: Sequence[Stream], records: dict[str, list[Data]], facts: list[Data],
-           per_month: dict[str, float] | None) -> Data:
-    """A verdict as report.json has it. records: by side. per_month: None in the view without prices."""
+           per_month: dict[str, float] | None, bare: list[Data] | None = None) -> Data:
+    """A verdict as report.json has it. records: by side. per_month: None in the view without prices.
+    bare: where the volume has a cloud's profile, its runs without one."""
     sides = {name: Side(name, streams, records[name]) for name in BOTH}
     unable = {one["excludes"]: f"{one['name']}: {one['words']}" for one in facts if one["excludes"]}
     able = [side for side in sides.values() if side.name not in unable]
@@ -179,6 +188,9 @@ def decide(streams: Sequence[Stream], records: dict[str, list[Data]], facts: lis
         made = _by_misses(able) or faster or _by_price(per_month if priced else None)
         if made.busy and faster and faster.winner in BOTH and not sides[faster.winner].worst:
             made = faster  # whether the other's miss is real changes nothing
+        if bare and made.winner in (NEITHER, OBJECT) and _machine_bound(sides[VOLUME], Side(VOLUME, streams, bare)):
+            made = Outcome(UNKNOWN, "; ".join(("this machine is too slow to model the cloud's volume",
+                                               *(side.worst.words for side in able if side.worst))))
     why = f"{made.why[0].upper()}{made.why[1:]}."
     sections = [_section(one, {name: side.describe(n) for name, side in sides.items() if not side.failed})
                 for n, one in enumerate(streams)]

@@ -173,6 +173,12 @@ class Decision(Jobs):
             self.assertEqual(made["winner"], winner, made["why"])
             self.assertIn(why, made["why"])
 
+    def test_a_slow_machine_says_nothing_against_the_clouds_volume(self):
+        for bare, winner in ((9000, "not measured"), (20_000, "neither")):
+            made = decision.decide(self.group("[a] rate_iops=20000 iodepth=64"),
+                                   {OBJECT: [record(500)], VOLUME: [record(8000)]}, [], None, [record(bare)])
+            self.assertEqual(made["winner"], winner, made["why"])
+
     def test_python_clients_are_the_limit_only_if_busy_and_behind(self):
         for done, cpu_seconds, bound in ((50, 0.9, True), (50, 0.1, False), (100, 0.9, False)):
             self.assertIs(paced.client_bound([{"rate_per_second": 100}],
