@@ -72,6 +72,30 @@ class Files(ServedImages):
                 self.assertEqual(disk.read(2, 0), b"\1\1")
             self.verb("delete", "disk")
 
+    def test_an_image_whose_writer_stopped_within_an_allocation_takes_new_blocks(self) -> None:
+        # The header is written, but not the VHDX's log or the VDI's table.
+        for kind, sector in (("vhdx", MIB // 512), ("vdi", 1)):
+            with self.subTest(kind):
+                path = self.image(kind)
+                self.io(path, "write -P 1 0 4k", driver=kind)
+                failing = {"driver": "blkdebug", "image": {"driver": "file", "filename": str(path)},
+                           "inject-error": [{"event": "none", "iotype": "write", "sector": sector}]}
+                cut = run("qemu-io", "-cwrite 4M 4k", "json:" + json.dumps({"driver": kind, "file": failing}))
+                self.assertIn("write failed", cut.stdout)
+                self.verb("create", kind, "--image", path)
+                with self.client(kind) as disk:
+                    disk.write(b"\2" * 4096, 8 * MIB)
+                self.verb("delete", kind)
+                self.io(path, "read -P 1 0 4k", "read -P 2 8M 4k", driver=kind)
+
+    def test_a_vdi_whose_blocks_share_a_slot_or_are_not_counted_is_refused(self) -> None:
+        path = self.image("vdi")
+        self.io(path, "write 0 4k", driver="vdi")
+        for slot in (0, 1):
+            with path.open("r+b") as file:
+                os.pwrite(file.fileno(), struct.pack("<I", slot), 512 + 4)
+            self.assertIn("damaged", self.refused("create", "disk", "--image", path))
+
     def test_a_header_that_a_guest_writes_does_not_change_the_format(self) -> None:
         raw = self.folder / "raw.img"
         raw.write_bytes(bytes(MIB))

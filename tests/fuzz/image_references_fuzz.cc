@@ -16,6 +16,7 @@ extern "C" int LLVMFuzzerTestOneInput(const uint8_t* data, size_t size) {
   testing::MemoryImage file(ByteVector(input.begin(), input.end()));
   (void)image::detect_type(file, "disk.dmg");
   (void)image::check_vmdk_extent(file, {image::VmdkExtent::Kind::kSparse, 1, "extent", 0});
+  (void)image::has_sound_vdi_table(file);
   // A VHDX's tables follow its headers, which are longer than a fuzzer's input.
   ByteVector padded(192 * kKiB);
   padded.insert(padded.end(), input.begin(), input.end());

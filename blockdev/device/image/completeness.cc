@@ -4,12 +4,16 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <vector>
 
 #include "blockdev/device/image/vhd.h"
 #include "blockdev/device/image/vmdk.h"
+#include "blockdev/device/image/word_table.h"
 
 namespace strata::image {
 namespace {
+
+constexpr size_t kVdiAllocatedAt = 388;  // the count of stored blocks
 
 Error cut_short(Type type) {
   return {Code::kCorrupt,
@@ -22,7 +26,6 @@ Status check_vdi_complete(ImageFile& file) {
   constexpr size_t kKindAt = 76;
   constexpr size_t kDataOffsetAt = 344;
   constexpr size_t kBlockBytesAt = 376;
-  constexpr size_t kAllocatedBlocksAt = 388;
   constexpr uint32_t kDifferencing = 4;
   TRY_ASSIGN(const ByteVector head, read_up_to(file, 0, kSectorBytes));
   if (head.size() < kSectorBytes) return cut_short(Type::kVdi);
@@ -32,7 +35,7 @@ Status check_vdi_complete(ImageFile& file) {
     return Error(Code::kUnsupported,
                  "the VDI needs other files, as a differencing disk does; merge them first");
   }
-  const uint64_t end = field(kDataOffsetAt) + field(kAllocatedBlocksAt) * field(kBlockBytesAt);
+  const uint64_t end = field(kDataOffsetAt) + field(kVdiAllocatedAt) * field(kBlockBytesAt);
   return end <= file.size_bytes() ? Status() : cut_short(Type::kVdi);
 }
 
@@ -66,6 +69,28 @@ Status check_complete(ImageFile& file, Type type) {
   if (type == Type::kParallels) return check_parallels_complete(file);
   if (type == Type::kVhd) TRY(open_vhd(file));
   return {};
+}
+
+Result<bool> has_sound_vdi_table(ImageFile& file) {
+  constexpr size_t kVdiTableAt = 340;
+  constexpr size_t kVdiBlocksAt = 384;
+  constexpr uint32_t kNotStored = 0xfffffffe;  // and above
+  TRY_ASSIGN(const ByteVector head, read_table(file, 0, kSectorBytes));
+  const uint64_t first = load_little<uint32_t>(&head[kVdiTableAt]);
+  const uint64_t end = first + uint64_t{load_little<uint32_t>(&head[kVdiBlocksAt])} * 4;
+  const uint64_t allocated = load_little<uint32_t>(&head[kVdiAllocatedAt]);
+  if (allocated > kDiskBytesMax / kMiB) return false;
+  std::vector<bool> taken(allocated);
+  for (uint64_t at = first; at < end; at += kMiB) {
+    TRY_ASSIGN(const ByteVector table, read_table(file, at, std::min(kMiB, end - at)));
+    for (size_t i = 0; i < table.size(); i += 4) {
+      const auto slot = load_little<uint32_t>(&table[i]);
+      if (slot >= kNotStored) continue;
+      if (slot >= allocated || taken[slot]) return false;
+      taken[slot] = true;
+    }
+  }
+  return true;
 }
 
 Status check_vmdk_extent(ImageFile& file, const VmdkExtent& extent) {

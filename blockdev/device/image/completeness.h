@@ -11,6 +11,11 @@ namespace strata::image {
 // VHDX or QED. kCorrupt if it is cut short, kUnsupported if it is a differencing disk.
 [[nodiscard]] Status check_complete(ImageFile& file, Type type);
 
+// Whether each block in a VDI's table has a slot of its own, among those that the header counts.
+// A killed writer may have counted more. Those only take space, but `qemu-img check` calls them
+// damage, and cannot repair it.
+[[nodiscard]] Result<bool> has_sound_vdi_table(ImageFile& file);
+
 // For one file of a VMDK. Also refuses a sparse extent that is itself a descriptor, whose extents
 // QEMU would open.
 [[nodiscard]] Status check_vmdk_extent(ImageFile& file, const VmdkExtent& extent);

@@ -249,6 +249,10 @@ Result<std::string> ImageChain::describe(const Layer& layer, const OpenReference
     has_tables = !dirty;
   }
   has_tables = has_tables && layer.use.checks == ChainUse::Checks::kTables;
+  if (has_tables && layer.type == Type::kVdi && layer.use.serves) {
+    TRY_ASSIGN(const bool sound, image::has_sound_vdi_table(file));
+    has_tables = !sound;
+  }
   if (!has_program("qemu-img")) {
     return Error(Code::kUnsupported,
                  fmt::format("this {} image is read by qemu-img, which is not installed (Debian: "

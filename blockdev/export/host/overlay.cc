@@ -8,6 +8,7 @@
 #include <cstdlib>
 
 #include "blockdev/device/image/image_type.h"
+#include "blockdev/device/image/vhdx.h"
 #include "blockdev/export/host/command.h"
 #include "common/base/zeros.h"
 
@@ -34,10 +35,10 @@ std::string overlay_options(const LocalImage& overlay, std::string_view backing)
 }
 
 Result<bool> has_vhdx_log(image::ImageFile& file) {
-  constexpr uint64_t kLogIdAt = 48;
-  constexpr uint64_t kLogIdBytes = 16;
-  for (const uint64_t header : {64 * kKiB, 128 * kKiB}) {
-    TRY_ASSIGN(const ByteVector id, image::read_up_to(file, header + kLogIdAt, kLogIdBytes));
+  namespace vhdx = image::vhdx;
+  for (const uint64_t header : vhdx::kHeadersAt) {
+    TRY_ASSIGN(const ByteVector id,
+               image::read_up_to(file, header + vhdx::kLogIdAt, vhdx::kLogIdBytes));
     if (!is_zero(id)) return true;
   }
   return false;

@@ -14,6 +14,7 @@
 #include "blockdev/export/qemu/data_regions.h"
 #include "blockdev/export/qemu/image_files.h"
 #include "blockdev/export/qemu/qemu_device.h"
+#include "blockdev/export/qemu/vhdx_log.h"
 #include "common/base/log.h"
 #include "common/base/mutex.h"
 
@@ -100,13 +101,24 @@ class QemuImage final : public volume::ServedImage {
     last.reset();
   }
 
+  [[nodiscard]] Status prepare_vhdx() const {
+    TRY(check_qemu_writes_vhdx());
+    TRY_ASSIGN(const host::ImageChain chain,
+               files_.chain({.checks = Checks::kFiles}, settings_.folder));
+    TRY_ASSIGN(const bool has_log, host::has_vhdx_log(*chain.images().back().first));
+    if (!has_log) return {};
+    // This QEMU replays the log, and ends.
+    TRY(launch(chain, chain.options(), false));
+    return close_vhdx_log(files_.all().front().fd);
+  }
+
   [[nodiscard]] Status start() {
-    if (files_.writes() && files_.type() == image::Type::kVhdx) TRY(check_qemu_writes_vhdx());
+    if (files_.writes() && files_.type() == image::Type::kVhdx) TRY(prepare_vhdx());
     // The other formats do not align their data, and direct I/O would pad their files.
     const bool direct = settings_.direct && files_.type() == image::Type::kQcow2;
     Status started;
     for (const std::string_view way : std::span(kWaysOfIo).last(direct ? kWaysOfIo.size() : 1)) {
-      // Not kTables: a killed QEMU leaves a VDI with a miscount that does no harm.
+      // Not kTables: they were checked when the volume was created.
       TRY_ASSIGN(const host::ImageChain chain,
                  files_.chain({.checks = Checks::kFiles, .io_options = way}, settings_.folder));
       started = start_on(chain);
