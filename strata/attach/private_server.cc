@@ -16,6 +16,7 @@
 #include "blockdev/export/host/attachment.h"
 #include "blockdev/export/host/command.h"
 #include "blockdev/export/host/device_use.h"
+#include "blockdev/export/host/invoking_user.h"
 #include "common/base/digest/checksum.h"
 #include "common/base/strings.h"
 #include "common/base/user_input.h"
@@ -158,6 +159,14 @@ Result<std::string> PrivateServer::find(const std::string& data, const std::stri
                fmt::format("several images have a volume '{}'; give the image's file, or --data "
                            "with one of {}",
                            name_or_file, host::joined(own)));
+}
+
+Status PrivateServer::become_owner(const std::string& data, const std::string& name_or_file) {
+  const std::vector<PrivateFolder> found = private_folders_of(name_or_file);
+  if (found.empty() || std::ranges::count(found, geteuid(), &PrivateFolder::owner) != 0) return {};
+  if (is_known_to_server(data, name_or_file)) return {};
+  for (const PrivateFolder& one : found) TRY(host::become_invoking_user(one.owner));
+  return {};
 }
 
 Status PrivateServer::check_not_of_other_user(const std::string& name_or_file) {

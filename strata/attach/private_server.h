@@ -24,6 +24,10 @@ class PrivateServer {
   // a volume of that name.
   [[nodiscard]] static Result<std::string> find(const std::string& data,
                                                 const std::string& name_or_file);
+  // Under sudo: if only the user behind it has a server for this, the process becomes that user.
+  // Root must not act on records that the user can write.
+  [[nodiscard]] static Status become_owner(const std::string& data,
+                                           const std::string& name_or_file);
   // kPermissionDenied, saying who can detach it, if another user has such a server.
   [[nodiscard]] static Status check_not_of_other_user(const std::string& name_or_file);
   // Where a new one for the image would be.

@@ -6,6 +6,7 @@
 
 #include <utility>
 #include "blockdev/export/host/attachment.h"
+#include "blockdev/export/host/export_content.h"
 #include "blockdev/export/host/fuse_file.h"
 #include "blockdev/export/host/image_source.h"
 #include "blockdev/export/ublk/protocol.h"
@@ -67,6 +68,11 @@ Status check_address_will_do(const VolumeArguments& arguments, const Error& no_d
                                            no_device.message, fmt::join(options, " and ")));
 }
 
+Result<host::NbdConnection> connect_to_export(const NbdAddress& server, const std::string& name) {
+  TRY_ASSIGN(UniqueFd socket, server.connect());
+  return host::NbdConnection::open(std::move(socket), name);
+}
+
 Result<Attached> attach_as_address(const VolumeArguments& arguments, const AttachTarget& target,
                                    const Error& no_device) {
   TRY(check_address_will_do(arguments, no_device));
@@ -87,6 +93,12 @@ Result<Attached> attach_as_address(const VolumeArguments& arguments, const Attac
   out.why = no_device.message;
   TRY_ASSIGN(const NbdAddress server, NbdAddress::find(data));
   out.uri = server.uri(target.volume + (out.attachment.read_only ? ":ro" : ""));
+  // A volume from before may have layers that count or stall reads.
+  if (!target.is_new) return out;
+  TRY_ASSIGN(const auto disk, connect_to_export(server, target.volume + ":ro"));
+  // A disk with a damaged partition table is attached too.
+  auto found = host::containers_of_export(disk, shown.sector_bytes, out.attachment.read_only);
+  if (found.ok()) out.notes = std::move(*found);
   return out;
 }
 
@@ -251,9 +263,7 @@ ExitCode attach(const VolumeArguments& arguments) {
 
 Status serve_export(const VolumeArguments& arguments) {
   TRY_ASSIGN(const NbdAddress server, NbdAddress::find(arguments.data));
-  TRY_ASSIGN(UniqueFd socket, server.connect());
-  TRY_ASSIGN(const host::NbdConnection disk,
-             host::NbdConnection::open(std::move(socket), arguments.name));
+  TRY_ASSIGN(const auto disk, connect_to_export(server, arguments.name));
   return host::serve_as_file(disk, arguments.other);
 }
 

@@ -19,15 +19,26 @@ namespace {
 struct Detached {
   std::string volume;
   bool was_attached = false;
-  std::vector<std::string> notes{};  // on what stays
+  std::vector<std::string> notes{};  // on what stays, or may be lost
   JSON_FIELDS(Detached, volume, was_attached, omit_empty(notes))
 };
+
+// The volume of an image is deleted, and its state with it, so this is the last chance to tell.
+bool may_have_lost_writes(const std::string& data, const host::Attachment& record) {
+  if (record.image.empty() || record.is_throw_away()) return false;
+  const auto shown = call_route(data, routes::kGetVolume, {record.volume});
+  return shown.ok() && shown->problem && !shown->read_only.value_or(false);
+}
 
 Result<Detached> detach_on_server(const std::string& data, const std::string& name_or_file) {
   TRY_ASSIGN(const LockedTarget target, lock_attach_target(data, name_or_file, true));
   io::PosixFileSystem files;
   const auto record = attachment_record(data, target.volume);
   Detached out{target.volume};
+  if (record && may_have_lost_writes(data, *record)) {
+    out.notes.push_back(fmt::format(
+        "the volume had failed, so {} may lack writes that were not flushed", record->image));
+  }
   TRY_ASSIGN(out.was_attached, detach_volume(files, data, target.volume));
   if (!record || record->image.empty()) return out;
   if (const Status deleted = delete_image_volume(data, *record); !deleted.ok()) {
@@ -91,6 +102,8 @@ ExitCode report_detached(const VolumeArguments& arguments, const Result<Detached
 }  // namespace
 
 ExitCode run_detach(const VolumeArguments& arguments) {
+  const Status owner = PrivateServer::become_owner(arguments.data, arguments.name);
+  if (!owner.ok()) return report_failure(owner.error());
   const Result<std::string> data = PrivateServer::find(arguments.data, arguments.name);
   if (!data.ok()) return report_usage(data.error());
   if (!data->empty()) return report_detached(arguments, detach_privately(*data, arguments.name));

@@ -95,8 +95,14 @@ class WithoutServer(unittest.TestCase):
         self.tool("qemu-img", "convert", "-U", "-f", "raw", "-O", image_format, raw, path)
         return path
 
+    def server_id(self, data):
+        return json.loads(self.strata("status", "--json", "--data", data).stdout)["pid"]
+
     def kill_server(self, data):
-        process = os.pidfd_open(json.loads(self.strata("status", "--json", "--data", data).stdout)["pid"])
+        self.kill(self.server_id(data))
+
+    def kill(self, process_id):
+        process = os.pidfd_open(process_id)
         self.addCleanup(os.close, process)
         signal.pidfd_send_signal(process, signal.SIGKILL)
         self.assertTrue(select.select([process], [], [], 30)[0])

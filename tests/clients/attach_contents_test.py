@@ -122,6 +122,30 @@ class Containers(WithoutServer):
             self.assertRegex(self.strata("volume", "attach", image, "--mount", self.mount).stderr, "p3 .*" + advice)
             self.detach(image)
 
+    def test_they_are_named_without_a_device(self):
+        self.program = ["setpriv", "--bounding-set=-sys_admin", "--inh-caps=-sys_admin", *self.program]
+        raw, disk = self.folder / f"{self.name}.raw", bytearray(16 * MIB)
+        start = write_gpt(disk)[3].start
+        disk[start:start + 1024] = lvm_label()
+        for content, sector, advice in ((disk, "512", "partition 3 holds LVM.*vgchange"),
+                                        (luks_header().ljust(MIB, b"\0"), "4096", "the disk .*LUKS.*cryptsetup")):
+            raw.write_bytes(content)
+            image = self.converted(raw, "qcow2")
+            notes = self.attach(image, "--sector-size", sector).get("notes")
+            self.detach(image)
+            self.assertRegex(str(notes), advice + ".*with sudo")
+
+    def test_the_command_for_an_encrypted_qcow2_works(self):
+        image = self.folder / f"{self.name}.qcow2"
+        (self.folder / "KEY").write_text("words")
+        # With AES, since QEMU times its key derivation for LUKS, which takes seconds and can fail.
+        self.tool("qemu-img", "create", "-f", "qcow2", "--object", "secret,id=s,data=words", "-o",
+                  "encrypt.format=aes,encrypt.key-secret=s", image, "1M")
+        self.tool(*self.refused(image).split("`")[1].replace("IMAGE", image.name).split(), cwd=self.folder)
+        with image.open("r+b") as file:
+            os.pwrite(file.fileno(), struct.pack(">I", 2), 32)
+        self.assertIn("encrypted with LUKS", self.refused(image, "--writable"))
+
     def test_detach_says_what_to_close_first(self):
         """Many kernels for tests lack device mapper, so the command gets a /sys with LVM in LUKS."""
         image, program, block = self.image(), self.program, self.folder / "block"

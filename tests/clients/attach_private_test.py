@@ -82,6 +82,15 @@ class PrivateServer(WithoutServer):
         self.kill_server(data)
         self.detach(image)
 
+    def test_detach_tells_of_a_killed_qemu(self):
+        image = self.image("qcow2")
+        self.attach(image, "--writable")
+        self.assertNotIn("may lack writes", self.detach(image))
+        data = self.attach(image, "--writable")["data"]
+        lists = pathlib.Path(f"/proc/{self.server_id(data)}/task").glob("*/children")
+        self.kill(int("".join(one.read_text() for one in lists)))
+        self.assertIn("may lack writes", self.detach(image))
+
 
 class KilledAttach(WithoutServer):
     def test_after_each_program_that_it_runs(self):
@@ -154,6 +163,15 @@ class WithoutRoot(WithoutServer):
             self.assertIn("with sudo", self.detach(target, status=1))
         self.program = as_root
         self.detach(image)
+
+    def test_sudo_detaches_what_its_user_attached(self):
+        image, as_root = self.image("qcow2"), self.program
+        self.become_nobody()
+        self.attach(image, "--writable")
+        self.program = ["env", "SUDO_UID=65533", *as_root]
+        self.assertIn("as that user", self.detach(image, status=1))
+        self.program = ["env", "SUDO_UID=65534", *as_root]
+        self.assertIn("is detached", self.detach(image))
 
     def test_root_in_an_unprivileged_container_gets_an_address(self):
         image = self.image()

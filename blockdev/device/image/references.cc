@@ -40,10 +40,15 @@ Result<References> qcow_references(ImageFile& file, Type type) {
   if (!as_text(head).starts_with("QFI\xfb")) {
     return Error(Code::kCorrupt, fmt::format("the file is no {} image", type_title(type)));
   }
-  if (load_big<uint32_t>(&head[encryption_at]) != 0) {
+  if (const auto method = load_big<uint32_t>(&head[encryption_at]); method != 0) {
+    constexpr uint32_t kLuks = 2;
     return Error(
         Code::kUnsupported,
-        "the image is encrypted; decrypt it first with `qemu-img convert --object secret`");
+        fmt::format("the image is encrypted{}; decrypt it first, with its passphrase and no "
+                    "newline in the file KEY: "
+                    "`qemu-img convert --object secret,id=key,file=KEY --image-opts "
+                    "driver={},encrypt.key-secret=key,file.filename=IMAGE -O qcow2 plain.qcow2`",
+                    method == kLuks ? " with LUKS" : "", qemu_driver(type)));
   }
   References out;
   if (const auto offset = load_big<uint64_t>(&head[kBackingOffsetAt]); offset != 0) {

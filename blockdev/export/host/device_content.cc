@@ -56,19 +56,6 @@ Result<std::string> try_mount(const std::string& device, const std::string& fold
   return run_or_fail(command);
 }
 
-// What follows the name of a disk or partition of that type; empty unless it is LVM or LUKS.
-std::string container_advice(std::string_view type, const std::string& device, bool read_only) {
-  if (type == "LVM2_member") {
-    return fmt::format(
-        "holds LVM; its volumes appear in /dev/mapper after `sudo vgchange -ay --devices {}`",
-        device);
-  }
-  if (type != "crypto_LUKS") return {};
-  return fmt::format(
-      "is encrypted with LUKS; it appears in /dev/mapper after `sudo cryptsetup open {}{} luks-{}`",
-      read_only ? "--readonly " : "", device, std::filesystem::path(device).filename().string());
-}
-
 // A failed attach takes its device away, so the advice cannot name it.
 std::string advice_instead_of_mount(const std::string& subject, std::string_view type,
                                     bool read_only) {
@@ -219,6 +206,18 @@ void find_partitions(const std::string& device) {
   if (partitions_of(device).empty()) (void)run_command({"partx", "--add", device});
   // Whoever needs a node reports why it cannot be made.
   for (const std::string& partition : partitions_of(device)) (void)make_partition_node(partition);
+}
+
+std::string container_advice(std::string_view type, const std::string& device, bool read_only) {
+  if (type == kLvmType) {
+    return fmt::format(
+        "holds LVM; its volumes appear in /dev/mapper after `sudo vgchange -ay --devices {}`",
+        device);
+  }
+  if (type != kLuksType) return {};
+  return fmt::format(
+      "is encrypted with LUKS; it appears in /dev/mapper after `sudo cryptsetup open {}{} luks-{}`",
+      read_only ? "--readonly " : "", device, std::filesystem::path(device).filename().string());
 }
 
 std::vector<std::string> unopened_containers(const std::string& device, bool read_only) {

@@ -31,6 +31,13 @@ inline constexpr uint32_t kSectorBytesLarge = 4096;
 // their nodes.
 void find_partitions(const std::string& device);
 
+inline constexpr std::string_view kLvmType = "LVM2_member";
+inline constexpr std::string_view kLuksType = "crypto_LUKS";
+
+// What follows the name of a disk or partition of that type; empty unless it is LVM or LUKS.
+[[nodiscard]] std::string container_advice(std::string_view type, const std::string& device,
+                                           bool read_only);
+
 // A sentence for the device, or each of its partitions, that holds LVM or LUKS which is not open,
 // with the command that opens it.
 [[nodiscard]] std::vector<std::string> unopened_containers(const std::string& device,

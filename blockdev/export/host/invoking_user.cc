@@ -157,4 +157,15 @@ Result<UniqueFd> open_for_invoking_user(const std::string& path, bool writes) {
                   file.error().message, writes ? "written" : "read", user->uid, user->variable));
 }
 
+Status become_invoking_user(uid_t uid) {
+  if (geteuid() != 0) return {};
+  TRY_ASSIGN(const auto user, find_invoking_user());
+  if (!user || user->uid != uid) return {};
+  if (setgroups(user->groups.size(), user->groups.data()) != 0 ||
+      setgid(user->groups.front()) != 0 || setuid(uid) != 0) {
+    return errno_error(errno, fmt::format("taking the ids of user {}", uid));
+  }
+  return {};
+}
+
 }  // namespace strata::host

@@ -4,6 +4,8 @@
 // Thread rule: only in a process with one thread, whose groups it changes for a moment.
 #pragma once
 
+#include <sys/types.h>
+
 #include <string>
 
 #include "common/base/result.h"
@@ -16,5 +18,8 @@ namespace strata::host {
 [[nodiscard]] Result<UniqueFd> open_for_invoking_user(const std::string& path, bool writes = false);
 // The same with the rights of this process alone. Any thread.
 [[nodiscard]] Result<UniqueFd> open_regular_file(const std::string& path, bool writes);
+
+// Gives up root for good, if `uid` is the user who gave the command.
+[[nodiscard]] Status become_invoking_user(uid_t uid);
 
 }  // namespace strata::host
