@@ -8,7 +8,7 @@
 #include "blockdev/export/host/attachment.h"
 #include "blockdev/export/host/export_content.h"
 #include "blockdev/export/host/fuse_file.h"
-#include "blockdev/export/host/image_source.h"
+#include "blockdev/export/qemu/image_files.h"
 #include "blockdev/export/ublk/protocol.h"
 #include "common/base/strings.h"
 #include "common/base/user_input.h"
@@ -30,9 +30,9 @@ namespace {
 // Whether the image is one that only --writable may change.
 Result<bool> is_protected_image(const VolumeArguments& arguments, const std::string& image) {
   if (arguments.writable) return false;
-  const Status raw = host::check_raw_image(image, arguments.format);
-  if (!raw.ok() && raw.error().code != Code::kUnsupported) return raw.error();
-  return !raw.ok();
+  const Result<image::Type> type = qemu::type_in_place(image, arguments.format);
+  if (!type.ok() && type.error().code != Code::kUnsupported) return type.error();
+  return !type.ok() || *type != image::Type::kRaw;
 }
 
 // A protected image gets an overlay, or else is copied. Either refuses writes: they would never

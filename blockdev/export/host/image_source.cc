@@ -4,7 +4,6 @@
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <filesystem>
 
 #include "blockdev/device/image/partition_table.h"
 #include "blockdev/device/image/vhdx.h"
@@ -55,31 +54,6 @@ Result<image::Type> type_of_image(const NamedImage& image, const std::string& fo
 
 std::vector<std::string> image_format_names() {
   return image::type_names();
-}
-
-Status check_raw_image(const std::string& path, const std::string& format) {
-  std::error_code failed;
-  const bool is_file = std::filesystem::is_regular_file(path, failed);
-  if (failed && failed != std::errc::no_such_file_or_directory) {
-    return errno_error(failed.value(), "looking for " + path);
-  }
-  if (!is_file) {
-    return Error(Code::kInvalidArgument,
-                 fmt::format("there is no file {}; a block device is given with --device", path));
-  }
-  TRY_ASSIGN(const auto file, LocalImage::open(path));
-  TRY_ASSIGN(const std::string_view packing, packing_of({file, path}, false));
-  std::string what = fmt::format("is packed by {}", packing);
-  if (packing.empty()) {
-    const Result<image::Type> type = type_of_image({file, path}, format);
-    if (!type.ok()) return type.error().with_context(path);
-    if (*type == image::Type::kRaw) return {};
-    what = fmt::format("is a {} image", image::type_title(*type));
-  }
-  return Error(Code::kUnsupported,
-               fmt::format("{0} {1}, and only raw images are served in place; copy it into a "
-                           "volume with `strata volume import NAME {0}`",
-                           path, what));
 }
 
 Result<ImageSource> ImageSource::open(const std::string& source, const ImageOptions& options,

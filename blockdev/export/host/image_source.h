@@ -66,8 +66,4 @@ class ImageSource {
 // The formats of ImageOptions, without "auto".
 [[nodiscard]] std::vector<std::string> image_format_names();
 
-// kUnsupported, with the advice to import it, if the file is an image of another format or packed.
-// format: as in ImageOptions.
-[[nodiscard]] Status check_raw_image(const std::string& path, const std::string& format = "auto");
-
 }  // namespace strata::host
