@@ -91,7 +91,7 @@ def postgres(fsync):
             echo "begin; insert into t values ($n, 0, repeat('x', 1500));"
             echo "update t set seen = seen + 1 where n % 7 = 1; commit;"
             printf '%s\\n' "\\\\! echo $n > $CRASH_MARKS"
-            [ $((n % 20)) != 10 ] || echo 'checkpoint;'
+            [ $((n % 20)) != 10 ] || echo 'vacuum full t; checkpoint;'
         done | $pg/psql -q -v ON_ERROR_STOP=1 -h $PGDATA postgres
         $pg/pg_ctl stop -w"""
     # A cut can leave the lock file empty, and PostgreSQL then asks for it to be removed.

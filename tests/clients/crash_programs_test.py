@@ -23,8 +23,7 @@ class Programs(Unprivileged):
     @unittest.skipUnless(glob.glob("/usr/lib*/python3*/*-packages/lmdb"), "python3-lmdb is not installed")
     def test_lmdb(self):
         self.tells_apart(crash_databases.lmdb(), crash_databases.lmdb(sync=False))
-        self.passes(*crash_databases.lmdb(writemap=True), "--states", 40)
-        self.assertFalse(self.report(*crash_databases.lmdb(writemap=True, sync=False))["passed"])
+        self.tells_apart(crash_databases.lmdb(writemap=True), crash_databases.lmdb(writemap=True, sync=False))
 
     @needs("git")
     def test_git(self):

@@ -3,6 +3,7 @@
 
 #include <cstdint>
 #include <string>
+#include <string_view>
 #include <vector>
 
 namespace strata::crash_test {
@@ -40,6 +41,11 @@ enum class Effect : uint8_t {
   kSyncAll,     // sync or syncfs
   kMark,        // `text` is the mark
 };
+
+// In place of a call's name, for changes that were found by comparing. They took place earlier, and
+// in an unknown order.
+inline constexpr std::string_view kMappedWriteCall = "mmap";
+inline constexpr std::string_view kUnseenCall = "unseen";
 
 // One effect of a call that succeeded. A call can have several.
 struct FileEvent {

@@ -2,6 +2,7 @@
 #include "blockdev/crash_test/model/cut_picker.h"
 
 #include <algorithm>
+#include <bit>
 
 #include "blockdev/crash_test/model/effects.h"
 #include "blockdev/crash_test/model/rarity.h"
@@ -99,6 +100,28 @@ class CutPlanner {
     return out;
   }
 
+  // With several threads, most marks follow another thread's unsynced write. A skipped sync still
+  // shows, because the next one covers more changes than usual.
+  [[nodiscard]] CutList before_late_syncs() const {
+    struct Covered {
+      uint64_t first = 0;
+      uint64_t count = 0;
+    };
+    CutList out;
+    std::map<uint64_t, Covered> by_point;
+    uint64_t last_mark = 0;
+    for (uint64_t index = 0; index < events_.size(); ++index) {
+      if (events_[index].effect == Effect::kMark) last_mark = index;
+      ++by_point.try_emplace(durable_[index], Covered{index}).first->second.count;
+      const auto covered = by_point.extract(index + 1);
+      if (!covered.empty() && covered.mapped().first < last_mark) {
+        out.add({.point = index},
+                varied(likeness_of(index), std::bit_floor(covered.mapped().count)));
+      }
+    }
+    return out;
+  }
+
   // A change takes several calls.
   [[nodiscard]] CutList between_calls() const {
     CutList out;
@@ -166,7 +189,8 @@ class CutPlanner {
 CutPicker::CutPicker(const FolderModel& model, uint64_t seed) : model_(model), random_(seed) {
   const CutPlanner planner(model);
   planned_ = {planner.at_marks().ordered(seed), planner.between_calls().ordered(seed),
-              planner.overtaking().ordered(seed), planner.of_one_write().ordered(seed)};
+              planner.overtaking().ordered(seed), planner.of_one_write().ordered(seed),
+              planner.before_late_syncs().ordered(seed)};
 }
 
 std::optional<PickedCut> CutPicker::next() {

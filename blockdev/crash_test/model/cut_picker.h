@@ -31,7 +31,7 @@ class CutPicker {
 
   const FolderModel& model_;
   std::mt19937_64 random_;
-  std::array<std::deque<FolderCut>, 4> planned_;  // by kind; they take turns
+  std::array<std::deque<FolderCut>, 5> planned_;  // by kind; they take turns
   size_t turn_ = 0;
   std::set<uint64_t> seen_;
 };

@@ -5,6 +5,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <set>
 
 #include "blockdev/crash_test/model/effects.h"
 #include "blockdev/crash_test/model/event_text.h"
@@ -37,6 +38,62 @@ FolderCut narrowed(FolderCut cut, uint64_t floor, uint64_t point) {
   return cut;
 }
 
+bool comes_from(const CallLog& log, uint64_t index, std::string_view call) {
+  return index < log.workload.size() && log.workload[index].effect != Effect::kMark &&
+         log.texts[log.workload[index].text].starts_with(call);
+}
+
+Status require_traced(const CallLog& log, uint64_t from, uint64_t to) {
+  for (uint64_t index = from; index < to; ++index) {
+    if (!comes_from(log, index, kUnseenCall)) continue;
+    return Error(Code::kUnsupported,
+                 fmt::format("the change of `{}` was not traced, so this may be a false alarm",
+                             InodePaths(log, index + 1).of(log.workload[index].inode)));
+  }
+  return {};
+}
+
+// The event before the point makes the checker fail.
+Diagnosis describe_moment(const FolderModel& model, uint64_t point) {
+  const CallLog& log = model.log();
+  const FileEvent& event = log.workload[point - 1];
+  const std::string call = event_text(log, point - 1);
+  const InodePaths paths(log, point);
+  Diagnosis out;
+  out.cut = FolderCut::without_loss(point);
+  out.calls = calls_around(model, out.cut, point - 1);
+  if (event.inode == kNoInode) {
+    out.flaw = Flaw::kFileNotSynced;
+    out.finding = call + " came before the change that it promises";
+    out.remedy = "Flush the program's own buffers and sync the file before the mark.";
+    return out;
+  }
+  if (changes_bytes(event) && comes_from(log, point, kMappedWriteCall)) {
+    out.flaw = Flaw::kFileNotSynced;
+    out.path = paths.of(log.workload[point].inode);
+    out.finding = fmt::format(
+        "`{}` was written through a mapping, but was not synced before the write at {} of `{}`",
+        out.path, event.offset, paths.of(event.inode));
+    out.remedy =
+        "Call msync on new pages before writing what refers to them. "
+        "Pages that must change together need a log or a copy.";
+    return out;
+  }
+  uint64_t next = point;
+  while (next < log.workload.size() && is_sync_event(log.workload[next])) ++next;
+  out.path = paths.of(event.inode);
+  out.finding = fmt::format("the change of `{}` is not atomic: the cut fell after {} and before {}",
+                            out.path, call, event_text(log, next));
+  const bool renamed_early = event.effect == Effect::kRename && next < log.workload.size() &&
+                             changes_bytes(log.workload[next]) &&
+                             log.workload[next].inode == event.inode;
+  out.remedy =
+      renamed_early
+          ? fmt::format("Flush the program's own buffers and sync the file before {}.", call)
+          : kAtomicRemedy;
+  return out;
+}
+
 // The checker fails at that point although nothing is lost.
 Result<Diagnosis> diagnose_moment(const FolderModel& model, uint64_t failing,
                                   const FailsAfter& fails) {
@@ -52,21 +109,9 @@ Result<Diagnosis> diagnose_moment(const FolderModel& model, uint64_t failing,
     return out;
   }
   TRY_ASSIGN(const uint64_t point, bisect_cuts(0, failing, fails, FolderCut::without_loss));
-  const FileEvent& event = log.workload[point - 1];
-  out.cut = FolderCut::without_loss(point);
-  out.calls = calls_around(model, out.cut, point - 1);
-  if (event.inode == kNoInode) {
-    out.finding = event_text(log, point - 1) + " came before the change that it promises";
-    out.remedy = "Flush the program's own buffers and sync the file before the mark.";
-    return out;
-  }
-  uint64_t next = point;
-  while (next < log.workload.size() && is_sync_event(log.workload[next])) ++next;
-  out.path = InodePaths(log, point).of(event.inode);
-  out.finding = fmt::format("the change of `{}` is not atomic: the cut fell after {} and before {}",
-                            out.path, event_text(log, point - 1), event_text(log, next));
-  out.remedy = kAtomicRemedy;
-  return out;
+  // An untraced change is recorded late, so any that follows may be what the checker misses.
+  TRY(require_traced(log, point - 1, log.workload.size()));
+  return describe_moment(model, point);
 }
 
 std::string_view what_happened(Effect effect) {
@@ -112,9 +157,52 @@ Diagnosis describe_loss(const FolderModel& model, const FolderCut& cut) {
     out.flaw = Flaw::kFileNotSynced;
     out.finding = fmt::format("`{0}` was {1}, but `{0}` was not synced before {2}", out.path,
                               what_happened(event.effect), too_early);
-    out.remedy = fmt::format("Call fsync on the file `{}` after {}.", out.path, call);
+    out.remedy =
+        comes_from(log, cut.floor, kMappedWriteCall)
+            ? fmt::format("Call msync with MS_SYNC on the changed pages of `{}`.", out.path)
+            : fmt::format("Call fsync on the file `{}` after {}.", out.path, call);
   }
   return out;
+}
+
+std::string assumption_on_new_names(const FolderModel& model) {
+  const std::vector<uint64_t>& events = model.durable().kept_with_file;
+  if (events.empty()) return "";
+  const CallLog& log = model.log();
+  return fmt::format(
+      "Assumed: the fsync of the new `{}`{} also made its name durable. ext4, XFS and btrfs "
+      "do that; POSIX asks for an fsync of its folder.",
+      InodePaths(log, events.front() + 1).of(log.workload[events.front()].inode),
+      events.size() > 1 ? fmt::format(" (and {} more)", events.size() - 1) : "");
+}
+
+// As in a compaction: an old file is removed while the name of a new, synced one is not durable.
+std::string assumption_on_order(const FolderModel& model) {
+  const CallLog& log = model.log();
+  std::map<InodeId, uint64_t> named_by;
+  std::set<InodeId> synced;
+  std::set<InodeId> at_risk;
+  for (uint64_t index = 0; index < log.workload.size(); ++index) {
+    const FileEvent& event = log.workload[index];
+    const auto has_durable_name = [&](InodeId inode) {
+      return !named_by.contains(inode) || model.durable().of_event[named_by[inode]] <= index;
+    };
+    if (event.effect != Effect::kUnlink) {
+      if (changes_names(event)) named_by[event.inode] = index;
+      if (event.effect == Effect::kSync) synced.insert(event.inode);
+      if (synced.contains(event.inode)) at_risk.insert(event.inode);
+      continue;
+    }
+    at_risk.erase(event.inode);
+    if (!has_durable_name(event.inode)) continue;
+    std::erase_if(at_risk, has_durable_name);
+    if (at_risk.empty()) continue;
+    return fmt::format(
+        "Assumed: {} reaches the disk before {}, as with a journal. POSIX asks for an "
+        "fsync of the folder between them.",
+        event_text(log, named_by[*at_risk.rbegin()]), event_text(log, index));
+  }
+  return "";
 }
 
 }  // namespace
@@ -151,18 +239,14 @@ Result<Diagnosis> diagnose_cut(const FolderModel& model, const FolderCut& cut,
   TRY_ASSIGN(const uint64_t point, bisect_cuts(culprit, cut.point, fails, ending));
   // That earlier cut may fail for another reason. Each round moves the point back.
   if (point < cut.point) return diagnose_cut(model, ending(point), fails);
+  TRY(require_traced(model.log(), culprit, culprit + 1));
   return describe_loss(model, ending(point));
 }
 
 std::string describe_assumption(const FolderModel& model) {
-  const std::vector<uint64_t>& events = model.durable().kept_with_file;
-  if (events.empty()) return "";
-  const CallLog& log = model.log();
-  return fmt::format(
-      "Assumed: the fsync of the new file `{}`{} also made its name durable. ext4, XFS and btrfs "
-      "do that; POSIX asks for an fsync of its folder.",
-      InodePaths(log, events.front() + 1).of(log.workload[events.front()].inode),
-      events.size() > 1 ? fmt::format(" (and {} more)", events.size() - 1) : "");
+  const std::string names = assumption_on_new_names(model);
+  const std::string order = assumption_on_order(model);
+  return names + (names.empty() || order.empty() ? "" : "\n") + order;
 }
 
 }  // namespace strata::crash_test

@@ -25,12 +25,12 @@ struct Diagnosis {
 using FailsAfter = std::function<Result<bool>(const FolderCut&)>;
 
 // The checker has failed after `cut`. The number of further runs grows with the logarithm of
-// the workload's length.
+// the workload's length. kUnsupported if a change that was not traced may be the reason.
 [[nodiscard]] Result<Diagnosis> diagnose_cut(const FolderModel& model, const FolderCut& cut,
                                              const FailsAfter& fails);
 
-// For a verdict: a sentence on the names that counted as durable without their folder's fsync.
-// Empty if there are none.
+// For a verdict: sentences on what counted as durable without its folder's fsync. Empty if nothing
+// did.
 [[nodiscard]] std::string describe_assumption(const FolderModel& model);
 
 }  // namespace strata::crash_test

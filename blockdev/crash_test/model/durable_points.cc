@@ -4,17 +4,36 @@
 #include <sys/stat.h>
 
 #include <algorithm>
+#include <set>
 
 #include "blockdev/crash_test/model/effects.h"
 
 namespace strata::crash_test {
 namespace {
 
+// A checkpoint syncs at least this many folders in which nothing has changed.
+constexpr size_t kCheckpointFolders = 3;
+
+// The points after the syncs of folders that had nothing to make durable.
+std::set<uint64_t> find_idle_syncs(const CallLog& log) {
+  std::set<uint64_t> out;
+  std::set<InodeId> changed;
+  for (uint64_t index = 0; index < log.workload.size(); ++index) {
+    const FileEvent& event = log.workload[index];
+    if (changes_names(event)) changed.insert({event.inode, event.from.folder, event.to.folder});
+    if (event.effect == Effect::kSync && S_ISDIR(log.inodes[event.inode].mode) &&
+        changed.erase(event.inode) == 0) {
+      out.insert(index + 1);
+    }
+  }
+  return out;
+}
+
 // Reads the workload backwards. Each member is the nearest point of its kind that lies ahead.
 class SyncsAhead {
  public:
   SyncsAhead(const CallLog& log, DurablePoints& out)
-      : log_(log), out_(out), inodes_(log.inodes.size()) {}
+      : log_(log), out_(out), idle_syncs_(find_idle_syncs(log)), inodes_(log.inodes.size()) {}
 
   // Returns the event's durable point.
   uint64_t step_back_to(uint64_t index) {
@@ -54,7 +73,12 @@ class SyncsAhead {
     if (event.effect == Effect::kSyncRange) inodes_[event.inode].size_synced = point;
     if (event.effect != Effect::kSync) return;
     inodes_[event.inode].synced = point;
-    if (is_folder(event.inode)) any_folder_synced_ = point;
+    if (!idle_syncs_.contains(point)) return;
+    std::erase_if(idle_folders_, [&](const auto& sync) { return sync.second == event.inode; });
+    idle_folders_[point] = event.inode;
+    if (idle_folders_.size() < kCheckpointFolders) return;
+    checkpoint_ = idle_folders_.rbegin()->first;
+    idle_folders_.erase(checkpoint_);
   }
 
   uint64_t point_of_names(uint64_t index, const FileEvent& event) {
@@ -88,19 +112,21 @@ class SyncsAhead {
 
   // README.md has the reason for this exception.
   uint64_t with_file_synced(uint64_t index, const FileEvent& event, uint64_t point) {
-    const uint64_t file = inodes_[event.inode].synced;
-    if (is_folder(event.inode) || file >= point || any_folder_synced_ > file) return point;
+    const uint64_t assumed = std::max(inodes_[event.inode].synced, checkpoint_);
+    if (assumed >= point) return point;
     out_.kept_with_file.push_back(index);
-    return file;
+    return assumed;
   }
 
   const CallLog& log_;
   DurablePoints& out_;
+  const std::set<uint64_t> idle_syncs_;
+  std::map<uint64_t, InodeId> idle_folders_;  // the nearest of those, one for each folder
   std::vector<OfInode> inodes_;
   std::map<Dentry, uint64_t> entries_;  // where the next change of each is durable
   uint64_t folder_moved_ = kNeverDurable;
   uint64_t all_synced_ = kNeverDurable;
-  uint64_t any_folder_synced_ = kNeverDurable;
+  uint64_t checkpoint_ = kNeverDurable;
   uint64_t mark_ = kNeverDurable;
 };
 

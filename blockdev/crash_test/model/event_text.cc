@@ -38,6 +38,11 @@ InodePaths::InodePaths(const CallLog& log, uint64_t point)
       if (event.exchanged != kNoInode) entries_[event.exchanged] = event.from;
     }
   }
+  for (const FileEvent& event : std::span(log.workload).subspan(point)) {
+    if (event.effect == Effect::kLink && entries_[event.inode].folder == kNoInode) {
+      entries_[event.inode] = event.to;
+    }
+  }
 }
 
 std::string InodePaths::of(InodeId inode) const {

@@ -5,7 +5,8 @@
 
 namespace strata::crash_test {
 
-// The paths that files had last at one point of the workload. The root is ".".
+// The paths that files had last at one point of the workload. The root is ".". A file that has
+// no name yet goes by its first one.
 class InodePaths {
  public:
   // The log outlives it.

@@ -104,6 +104,7 @@ class CallRecorder final : public CallObserver {
       return CallFate::kRun;
     }
     mapped_.compare_all();
+    tree_.unsynced_outside().clear();
     writer_.set_call(operation.text(folder_));
     writer_.add_event({.effect = Effect::kSyncAll});
     return plan_.runs_syncs ? CallFate::kRun : CallFate::kSkip;
@@ -116,12 +117,14 @@ class CallRecorder final : public CallObserver {
       expect_mapped_writes(inode);
       return CallFate::kRun;
     }
+    mapped_.compare_if_cheap();  // pages outside the range may reach the disk first
     mapped_.compare(inode, {operation.offset, operation.length});
     return CallFate::kFollow;  // programs do get its address wrong, and ignore the error
   }
 
   CallFate before_call_on_files(const FileOperation& operation) {
     if (!catch_up_on_files(operation) && !replaces_folder(operation)) {
+      note_outside(operation);
       return operation.is_unresolved() ? CallFate::kFollow : CallFate::kRun;
     }
     const InodeId inode = tree_.find(operation.first.file);
@@ -143,6 +146,22 @@ class CallRecorder final : public CallObserver {
     writer_.set_call(operation.text(folder_));
     writer_.add_event({.effect = Effect::kSync, .inode = inode});
     return plan_.runs_syncs ? CallFate::kRun : CallFate::kSkip;
+  }
+
+  // A temporary file may be renamed into the folder later. If in doubt, it counts as synced.
+  void note_outside(const FileOperation& operation) {
+    const HeldFile& file = operation.first.file;
+    if (!file.is_regular() || file.info.st_dev != folder_.device) return;
+    const CallKind kind = operation.kind;
+    std::set<HeldFile::Key>& unsynced = tree_.unsynced_outside();
+    // The number of a removed or replaced file is used again.
+    if (kind == CallKind::kRename) unsynced.erase(operation.second.file.key());
+    if (kind == CallKind::kName || kind == CallKind::kSync || kind == CallKind::kMap ||
+        kind == CallKind::kSubmit || operation.synchronous) {
+      unsynced.erase(file.key());
+    } else if (kind == CallKind::kWrite && file.info.st_size == 0) {
+      unsynced.insert(file.key());
+    }
   }
 
   void expect_mapped_writes(InodeId inode) {

@@ -23,6 +23,7 @@ class CallWriter {
   void add_inode(const Inode& inode);
   // The text of the events that follow.
   void set_call(std::string call) { call_ = std::move(call); }
+  [[nodiscard]] const std::string& call() const noexcept { return call_; }
   // Returns the position of the data, which a kWrite has.
   uint64_t add_event(FileEvent event, Bytes data = {});
   void add_mark(const std::string& mark);

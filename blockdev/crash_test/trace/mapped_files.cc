@@ -84,7 +84,7 @@ void MappedFiles::compare(InodeId inode, FileRange range) {
   if (range.offset >= size) return;
   range.length = std::min(range.length, size - range.offset);
   const std::string name = folder_.shown(mapped.file.path());
-  writer_.set_call(fmt::format("mmap({})", name));
+  writer_.set_call(fmt::format("{}({})", kMappedWriteCall, name));
   const uint64_t events = writer_.events();
   // Asking the cache about a page costs about a hundredth of reading it.
   uint64_t cost = kComparisonCostBytes + (mapped.only_cached ? range.length / 100 : 0);

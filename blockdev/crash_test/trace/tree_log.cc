@@ -82,6 +82,12 @@ InodeId TreeLog::adopt(const HeldFile& file, int depth) {
   writer_.add_inode(attributes);
   if (has_user_xattr(file)) unseen_.add(Unseen::kXattr, folder_.shown(file.path()));
   if (depth > kTracedDepthMax) writer_.fail_unless(folders_too_deep());
+  if (unsynced_outside_.erase(file.key()) > 0 && file.is_regular()) {
+    const std::string call = writer_.call();
+    writer_.set_call("write(outside the folder)");
+    content_.compare(inode, file);
+    writer_.set_call(call);
+  }
   const uint64_t events = writer_.events();
   if (file.is_regular()) content_.compare(inode, file);
   if (file.is_folder()) {
@@ -93,6 +99,7 @@ InodeId TreeLog::adopt(const HeldFile& file, int depth) {
   // It was filled where no sync could be seen. To assume none would raise false alarms.
   if (writer_.has_begun() && writer_.events() != events) {
     writer_.add_event({.effect = Effect::kSync, .inode = inode});
+    ++assumed_syncs_;
   }
   settle(inode, file);
   return inode;
@@ -140,10 +147,9 @@ void TreeLog::update_name(const NamedFile& entry, InodeId linked) {
   if (linked != kNoInode && real.key() == nodes_[linked].key) {
     return set_name(folder, entry.name, linked);
   }
-  const uint64_t events = writer_.events();
+  const uint64_t assumed = assumed_syncs_;
   match_name(folder, entry.name, real, 0);
-  const bool brought_content = writer_.events() > events + 1;
-  if (brought_content) unseen_.add(Unseen::kMovedIn, folder_.shown(entry.path));
+  if (assumed_syncs_ != assumed) unseen_.add(Unseen::kMovedIn, folder_.shown(entry.path));
 }
 
 void TreeLog::rename(const NamedFile& from, const NamedFile& to, bool exchange) {
@@ -188,7 +194,7 @@ template <typename Record>
 void TreeLog::as_unseen(const std::string& path, Record record) {
   const std::string shown = folder_.shown(path);
   const uint64_t events = writer_.events();
-  writer_.set_call(fmt::format("unseen({})", shown));
+  writer_.set_call(fmt::format("{}({})", kUnseenCall, shown));
   record();
   if (writer_.events() != events) unseen_.add(Unseen::kChangedFile, shown);
 }

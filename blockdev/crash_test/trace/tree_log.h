@@ -25,6 +25,9 @@ class TreeLog {
   [[nodiscard]] bool has_name(InodeId inode) const { return nodes_[inode].links > 0; }
   // Records a new inode with all its content, but without a name.
   InodeId adopt(const HeldFile& file, int depth = 0);
+  // Files outside the folder that the workload has filled and never synced. Any other counts as
+  // synced when it moves in.
+  [[nodiscard]] std::set<HeldFile::Key>& unsynced_outside() noexcept { return unsynced_outside_; }
 
   // Records which file has the name, if any. linked: the inode that a call has given this name.
   void update_name(const NamedFile& entry, InodeId linked = kNoInode);
@@ -71,6 +74,8 @@ class TreeLog {
   UnseenList& unseen_;
   std::deque<Node> nodes_;                   // by InodeId
   std::map<HeldFile::Key, InodeId> by_key_;  // the last file that had the number
+  std::set<HeldFile::Key> unsynced_outside_;
+  uint64_t assumed_syncs_ = 0;
 };
 
 }  // namespace strata::crash_test

@@ -19,8 +19,9 @@ std::string unseen_sentence(Unseen what, const std::string& files) {
       return "The calls of a process could not be read: it is a 32-bit program, or is not "
              "dumpable, as after setuid() without exec.";
     case Unseen::kMovedIn:
-      return fmt::format("The content of {} was written outside the folder, and counts as synced.",
-                         files);
+      return fmt::format(
+          "The content of {} was written outside the folder, where a missing sync may not show.",
+          files);
     case Unseen::kLeftOut:
       return fmt::format("The states lack devices and other filesystems: {}.", files);
     case Unseen::kXattr:

@@ -5,9 +5,11 @@
 #include <sys/stat.h>
 
 #include <algorithm>
+#include <span>
 
 #include "blockdev/crash_test/model/cut_picker.h"
 #include "blockdev/crash_test/model/diagnosis.h"
+#include "common/base/fault_sampling.h"
 
 namespace strata::crash_test {
 namespace {
@@ -92,9 +94,10 @@ class ModelledFolder : public testing::Test {
     Texts out;
     for (auto picked = picker.next(); picked && states > 0; picked = picker.next(), --states) {
       if (!*fails(picked->cut)) continue;
-      const Diagnosis found = *diagnose_cut(model, picked->cut, fails);
-      EXPECT_TRUE(*fails(found.cut));
-      out.insert(std::string(flaw_name(found.flaw)) + ": " + found.finding);
+      const Result<Diagnosis> found = diagnose_cut(model, picked->cut, fails);
+      if (!found.ok()) return {found.error().message};
+      EXPECT_TRUE(*fails(found->cut));
+      out.insert(std::string(flaw_name(found->flaw)) + ": " + found->finding);
     }
     return out;
   }
@@ -181,11 +184,17 @@ TEST_F(ModelledFolder, a_new_name_needs_the_sync_of_its_own_folder) {
 }
 
 TEST_F(ModelledFolder, a_checkpoint_keeps_a_new_name_and_the_verdict_says_so) {
+  create("c", S_IFDIR);
   create("a/table");
-  sync("b");
+  create("a/index");
+  sync("a/index");
+  for (const char* folder : {".", "b", "c", "b", "b"}) sync(folder);  // only `b` is unchanged
+  mark();
+  for (const char* folder : {".", "b", "c"}) sync(folder);
   sync("a/table");
   mark();
-  EXPECT_EQ(seen({"a/table"}, 1), Texts{""});
+  EXPECT_TRUE(seen({"a/index"}, 1).contains("-"));
+  EXPECT_EQ(seen({"a/table", "a/index"}, 2), Texts{" "});
   EXPECT_NE(assumption().find("`a/table`"), std::string::npos);
 }
 
@@ -273,6 +282,33 @@ TEST_F(ModelledFolder, the_one_unsynced_commit_comes_first_beside_a_file_that_is
         findings([this] { return read("b/log").size() >= marks(); }, 1, seed),
         Texts{"file_not_synced: `b/log` was written, but `b/log` was not synced before mark 500"});
   }
+}
+
+TEST_F(ModelledFolder, the_one_unsynced_commit_comes_early_among_threads) {
+  std::vector<std::string> promised;
+  std::map<std::string, uint64_t> steps;
+  for (uint64_t turn = 0; turn < 3000; ++turn) {
+    const std::string path = std::string("b/") + "wxyz"[mix_bits(turn) % 4];
+    const uint64_t step = steps[path]++;
+    if (step == 0) {
+      create(path);
+      sync("b");
+    }
+    if (step % 3 == 0) write(path, step / 3, "c");
+    if (step % 3 == 1 && (path != "b/x" || step != 301)) sync(path);
+    if (step % 3 == 2) mark(promised.emplace_back(path));
+  }
+  const auto is_good = [&] {
+    return std::ssize(read("b/x")) >= std::ranges::count(std::span(promised).first(marks()), "b/x");
+  };
+  for (uint64_t seed = 1; seed <= 5; ++seed) EXPECT_EQ(findings(is_good, 12, seed).size(), 1U);
+}
+
+TEST_F(ModelledFolder, an_untraced_change_is_not_blamed_on_the_program) {
+  mark();
+  add(Effect::kResize, "unseen", "a/f");
+  EXPECT_EQ(findings([this] { return marks() == 0 || read("a/f").empty(); }),
+            Texts{"the change of `a/f` was not traced, so this may be a false alarm"});
 }
 
 TEST(FolderCutName, bad_names_are_refused) {

@@ -72,6 +72,26 @@ TEST(Steps, the_rare_one_is_checked_early_and_each_state_once) {
   }
 }
 
+TEST(RareMarks, the_one_without_a_flush_is_checked_right_after_the_last) {
+  const testing::TempFolder folder;
+  RecordingWriter writer =
+      RecordingWriter::create_file(folder / "recording", {.filesystem = "ext4"}, kGiB).value();
+  (void)writer.append({.kind = EntryKind::kBegin}).value();
+  for (int commit = 1; commit <= 1000; ++commit) {
+    (void)writer.append({.kind = EntryKind::kZero, .length = 4096}).value();
+    if (commit != 500) (void)writer.append({.kind = EntryKind::kFlush}).value();
+    (void)writer.append({.kind = EntryKind::kMark, .length = 1}, as_bytes("m")).value();
+  }
+  (void)writer.append({.kind = EntryKind::kEnd}).value();
+  const Recording recording = Recording::open(folder / "recording").value();
+  for (uint64_t seed = 1; seed <= 5; ++seed) {
+    StatePicker picker(recording, seed);
+    for (const size_t marks : {1000U, 500U}) {
+      EXPECT_EQ(build_state(recording, picker.next().value()).value().marks, marks);
+    }
+  }
+}
+
 TEST(Steps, only_a_recording_with_steps_has_the_second_format) {
   const testing::TempFolder folder;
   const auto first_line = [&](const std::string& name) {

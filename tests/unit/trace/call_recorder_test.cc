@@ -145,7 +145,7 @@ write(marks, b"one\n")
 m[50 << 20] = 1
 fsync(f)
 m[4096] = 1)")),
-              "mmap(f) 65536+4096; msync(f) 65536+65536; mmap(f) 0+4096; one; mmap(f) "
+              "mmap(f) 0+4096; mmap(f) 65536+4096; msync(f) 65536+65536; one; mmap(f) "
               "52428800+4096; fsync(f) synced; mmap(f) 4096+4096");
     EXPECT_TRUE(folder.names_as_unseen("mmap to `f`"));
   }
