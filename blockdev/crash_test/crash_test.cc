@@ -145,6 +145,12 @@ class CrashTest {
     announce(pass);
     TRY(check_pass(pass, recorded.ok() ? open_posix_checker(run_, pass) : recorded.error(),
                    settings_.states));
+    // The syncs were missed too, so the failure proves nothing. The disk has seen them.
+    if (pass.failed && pass.missed_calls && !is_required(pass)) {
+      pass.failed.reset();
+      pass.states = 0;
+      pass.error = "a process that was not traced wrote to the folder\n" + unseen_text(pass);
+    }
     if (pass.failed && !report_.on_disk.empty()) {
       progress_.end();
       run_.output.note("A state has failed. A real filesystem follows; Ctrl-C skips it.");
@@ -156,8 +162,10 @@ class CrashTest {
     PassReport& pass = report_.on_disk[index];
     const uint64_t states = states_for(pass.pass, index, settings_.states);
     announce(pass);
-    const Result<WorkloadTraces> traces =
-        record_workload(run_, volume_for(pass.pass, settings_.volume), pass.recording, states);
+    VolumeSpec volume = volume_for(pass.pass, settings_.volume);
+    if (index > 0)
+      volume.size_bytes = report_.on_disk.front().volume.size_bytes;  // it may have grown
+    const Result<WorkloadTraces> traces = record_workload(run_, volume, pass.recording, states);
     return check_pass(pass, traces.ok() ? open_recorded(pass, *traces) : traces.error(), states);
   }
 

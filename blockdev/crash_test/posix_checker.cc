@@ -31,7 +31,13 @@ class PosixChecker final : public PassChecker {
         picker_(model_, run.settings.seed),
         folder_(model_, recording_.file.get(), run.folder.mount_point(), run.folder.attic()) {
     for (const FileEvent& event : events()) {
-      if (event.effect == Effect::kMark) marks_.push_back(recording_.log.texts[event.text]);
+      const std::string& text = recording_.log.texts[event.text];
+      if (event.effect == Effect::kMark) {
+        marks_.push_back(text);
+      } else if (text.starts_with(kUnseenCall)) {
+        report.missed_calls = true;
+        folder_.expect_outsiders();
+      }
     }
     report.volume = {.filesystem = "posix"};
     report.workload = {.writes = std::ranges::count_if(events(), is_change_event),

@@ -3,6 +3,8 @@
 
 #include <fcntl.h>
 #include <fmt/format.h>
+#include <sys/stat.h>
+#include <sys/statvfs.h>
 #include <unistd.h>
 
 #include <cerrno>
@@ -12,12 +14,14 @@
 #include "blockdev/crash_test/subprocess.h"
 #include "blockdev/crash_test/traced_run.h"
 #include "blockdev/export/host/command.h"
+#include "common/base/parse.h"
 #include "common/runtime/harness/worker.h"
 
 namespace strata::crash_test {
 namespace {
 
 constexpr std::chrono::minutes kSyncTime{10};
+constexpr uint64_t kGrownVolumeBytes = 16 * kGiB;
 
 Status run_to_success(std::string_view role, const harness::UserCommand& command) {
   TRY_ASSIGN(const harness::CommandResult end, run_user_command(command));
@@ -53,6 +57,13 @@ RecordingPlan plan_of_calls(const RunContext& run, const std::string& path) {
           .limit_bytes = run.settings.limit_bytes};
 }
 
+// The error is shown now, because a workload that can run only once fails in another way next.
+void note_retry(const RunContext& run, const std::string& how, const Error& error) {
+  harness::Output notes = run.output;
+  notes.error = notes.note;
+  harness::show_error(notes, fmt::format("Trying again {}: {}", how, error.message));
+}
+
 // What is done at the workload's system calls.
 struct CallHandling {
   uint64_t states = 0;           // with steps: how many will be checked
@@ -69,19 +80,30 @@ class Recorder {
   Result<WorkloadTraces> record() {
     ServedDisk served(disk_, run_.folder);
     TRY(served.listen());
-    return volume_.has_filesystem() ? on_filesystem(served) : on_bare_disk();
+    if (!volume_.has_filesystem()) return on_bare_disk();
+    TRY(mount_new_filesystem(served));
+    Result<WorkloadTraces> traces = on_filesystem();
+    struct statvfs space{};
+    failed_half_full_ = !traces.ok() && statvfs(run_.folder.mount_point().c_str(), &space) == 0 &&
+                        (space.f_bavail < space.f_blocks / 2 || space.f_favail < space.f_files / 2);
+    return traces;
   }
 
+  [[nodiscard]] bool failed_half_full() const { return failed_half_full_; }
+
  private:
-  Result<WorkloadTraces> on_filesystem(ServedDisk& served) {
+  Status mount_new_filesystem(ServedDisk& served) {
     TRY(served.attach());
     TRY(served.make_filesystem(volume_));
-    const Status mounted = served.mount(volume_);
+    Status mounted = served.mount(volume_);
     const std::string& options = run_.arguments.mount_options;
     if (!mounted.ok() && mounted.error().code != Code::kUnsupported && !options.empty()) {
       return mounted.error().with_context("--mount-options " + options);
     }
-    TRY(mounted);
+    return mounted;
+  }
+
+  Result<WorkloadTraces> on_filesystem() {
     TRY(run_setup(run_, command(run_.arguments.setup)));
     TRY(host::run_or_fail({"sync", "-f", run_.folder.mount_point()}, kSyncTime));
     TRY_ASSIGN(const FileList before, stat_volume(run_.folder));
@@ -132,31 +154,45 @@ class Recorder {
   const VolumeSpec& volume_;
   LogDevice& disk_;
   const CallHandling& calls_;
+  bool failed_half_full_ = false;
 };
 
-Result<WorkloadTraces> record_once(const RunContext& run, const VolumeSpec& volume,
-                                   const std::string& path, const CallHandling& calls) {
+// A volume of the default size grows only after a failure: a workload may fill it on purpose.
+Result<WorkloadTraces> record_volume(const RunContext& run, VolumeSpec& volume,
+                                     const std::string& path, const CallHandling& calls) {
   TRY_ASSIGN(RecordingWriter writer,
              RecordingWriter::create_file(path, volume, run.settings.limit_bytes));
   LogDevice disk(volume.size_bytes, std::move(writer));
-  Result<WorkloadTraces> traces = Recorder(run, volume, disk, calls).record();
+  Recorder recorder(run, volume, disk, calls);
+  Result<WorkloadTraces> traces = recorder.record();
   // A full recording is the cause of whatever else went wrong.
   const Status written = traces.ok() ? disk.finish() : disk.catch_up();
   if (written.ok() && traces.ok()) return traces;
+  // A database that finds the disk full gives the space back, but the recording has its writes.
+  struct stat recording{};
+  const bool wrote_much = stat(path.c_str(), &recording) == 0 &&
+                          static_cast<uint64_t>(recording.st_size) > volume.size_bytes / 2;
   (void)unlink(path.c_str());
-  return written.ok() ? traces.error() : written.error();
+  TRY(written);
+  const bool may_grow = run.arguments.size.empty() && volume.has_filesystem() &&
+                        volume.size_bytes < kGrownVolumeBytes;
+  if (!may_grow || !(wrote_much || recorder.failed_half_full())) return traces;
+  TRY(harness::check_interrupt());
+  volume.size_bytes = kGrownVolumeBytes;
+  note_retry(run, "on a volume of " + format_size(volume.size_bytes), traces.error());
+  return record_volume(run, volume, path, calls);
 }
 
 }  // namespace
 
-Result<WorkloadTraces> record_workload(const RunContext& run, const VolumeSpec& volume,
+Result<WorkloadTraces> record_workload(const RunContext& run, VolumeSpec volume,
                                        const std::string& path, uint64_t states) {
-  Result<WorkloadTraces> traces = record_once(run, volume, path, {.states = states});
+  Result<WorkloadTraces> traces = record_volume(run, volume, path, {.states = states});
   if (!volume.has_steps) return traces;
   if (!traces.ok() && unseen_in_steps(run.folder).has(Unseen::kRingRefused)) {
     TRY(harness::check_interrupt());
     run.output.note("The workload failed without io_uring, so it runs again with it.");
-    traces = record_once(run, volume, path, {.states = states, .allows_io_uring = true});
+    traces = record_volume(run, volume, path, {.states = states, .allows_io_uring = true});
   }
   if (traces.ok()) traces->unseen = unseen_in_steps(run.folder).sentences();
   return traces;
@@ -168,24 +204,26 @@ Status record_in_folder(const RunContext& run, const std::string& path) {
     run.output.note("Recording the workload.");
     recorded = trace_workload(run.user_command(run.arguments.run), plan_of_calls(run, path));
   }
-  (void)remove_entry_tree(AT_FDCWD, run.folder.mount_point());  // and what was mounted in it
+  // That also detaches what was mounted in it.
+  if (!recorded.ok()) (void)remove_entry_tree(AT_FDCWD, run.folder.mount_point());
   return recorded;
 }
 
-Result<SharedRun> record_disk_and_calls(const RunContext& run, const VolumeSpec& volume,
+Result<SharedRun> record_disk_and_calls(const RunContext& run, VolumeSpec volume,
                                         const std::string& disk_path,
                                         const std::string& calls_path) {
   const Result<WorkloadTraces> traced =
-      record_once(run, volume, disk_path, {.recording = calls_path});
+      record_volume(run, volume, disk_path, {.recording = calls_path});
   if (traced.ok()) return SharedRun{*traced, Status()};
   TRY(harness::check_interrupt());
   if (traced.error().reason != kFailedWhenTraced) return traced.error();
-  // Shown now, because a workload that can run only once fails in another way next.
-  harness::Output notes = run.output;
-  notes.error = notes.note;
-  harness::show_error(notes, "Trying again untraced: " + traced.error().message);
-  TRY_ASSIGN(WorkloadTraces untraced, record_once(run, volume, disk_path, {}));
-  return SharedRun{std::move(untraced), traced.error()};
+  note_retry(run, "untraced", traced.error());
+  Result<WorkloadTraces> untraced = record_volume(run, volume, disk_path, {});
+  if (untraced.ok()) return SharedRun{std::move(*untraced), traced.error()};
+  TRY(harness::check_interrupt());
+  run.output.note(
+      "That failed too. If the commands can run only once, --passes plain runs them untraced.");
+  return untraced.error();
 }
 
 }  // namespace strata::crash_test

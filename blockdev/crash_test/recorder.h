@@ -15,11 +15,10 @@ struct WorkloadTraces {
 };
 
 // path: a new file, which is removed again on an error. states: how many will be checked.
-[[nodiscard]] Result<WorkloadTraces> record_workload(const RunContext& run,
-                                                     const VolumeSpec& volume,
+[[nodiscard]] Result<WorkloadTraces> record_workload(const RunContext& run, VolumeSpec volume,
                                                      const std::string& path, uint64_t states);
 
-// Records only the workload's system calls, in an ordinary folder.
+// Records only the workload's system calls, in an ordinary folder, which stays for the first state.
 [[nodiscard]] Status record_in_folder(const RunContext& run, const std::string& path);
 
 struct SharedRun {
@@ -29,8 +28,7 @@ struct SharedRun {
 
 // Records a volume without steps and the system calls in one run. If the workload fails, or cannot
 // be traced, the volume alone is recorded in a second.
-[[nodiscard]] Result<SharedRun> record_disk_and_calls(const RunContext& run,
-                                                      const VolumeSpec& volume,
+[[nodiscard]] Result<SharedRun> record_disk_and_calls(const RunContext& run, VolumeSpec volume,
                                                       const std::string& disk_path,
                                                       const std::string& calls_path);
 

@@ -49,6 +49,7 @@ struct PassReport {
   VolumeSpec volume;
   WorkloadCounts workload;
   std::vector<std::string> unseen;  // sentences on what the recording lacks
+  bool missed_calls = false;        // files changed without a traced call
   std::string assumed;              // one on what counted as durable without a promise
   uint64_t states = 0;              // checked, the failed one included
   bool exhausted = false;

@@ -189,9 +189,9 @@ class States(Unprivileged):
         subprocess.run(["md5sum", "--quiet", "-c", "sums"], cwd=self.outside, check=True)
 
     def test_a_big_file_is_written_once(self):
-        self.passes(*commands("mv a b; mv b/big big; rm big", "find . -name big -printf '%T@\\n' >> $HOME/times; "
+        self.passes(*commands("mv a b; mv b/big big; rm big", "find . -name big -exec stat -c %w {} + >> $HOME/times; "
                               "mv big moved; true", "mkdir a; seq 300000 > a/big"))
-        times = (self.outside / "times").read_text().split()
+        times = (self.outside / "times").read_text().splitlines()
         self.assertEqual((len(times) > 2, len(set(times))), (True, 1))
 
     def test_a_checker_that_cannot_be_traced(self):

@@ -3,22 +3,28 @@
 
 #include <fcntl.h>
 #include <fmt/format.h>
+#include <sys/xattr.h>
 #include <unistd.h>
 
 #include <algorithm>
+#include <array>
 #include <cerrno>
 #include <cstdio>
+#include <ctime>
 
 #include "blockdev/crash_test/folder/file_patch.h"
 #include "blockdev/crash_test/folder/remove_tree.h"
 #include "common/base/bytes.h"
 #include "common/base/escape.h"
+#include "common/runtime/harness/worker.h"
 
 namespace strata::crash_test {
 namespace {
 
 constexpr uint64_t kPinnedBytesMin = kMiB;
 constexpr size_t kPinnedFilesMax = 256;
+constexpr time_t kPlacedAgeSeconds = 2;
+constexpr uint64_t kStatxMountRoot = 0x2000;  // STATX_ATTR_MOUNT_ROOT, since Linux 5.8
 
 // result: of a system call on `name`.
 Status check_call_on(const std::string& name, std::string_view doing, int result) {
@@ -27,10 +33,23 @@ Status check_call_on(const std::string& name, std::string_view doing, int result
   return errno_error(error, fmt::format("{} {}", doing, escape_text(name)));
 }
 
+// SELinux labels a new file too.
+bool may_have_xattrs(int folder, const std::string& name) {
+  const std::string path =
+      folder == AT_FDCWD ? name : fmt::format("/proc/self/fd/{}/{}", folder, name);
+  constexpr auto kLabel = std::to_array("security.selinux");
+  std::array<char, kLabel.size()> names{};
+  const ssize_t length = llistxattr(path.c_str(), names.data(), names.size());
+  return length < 0 ? errno != ENOTSUP : length > 0 && names != kLabel;
+}
+
 }  // namespace
 
 PlacedTree::PlacedTree(const CallLog& log, std::string root, std::string attic)
-    : log_(log), root_(std::move(root)), attic_(std::move(attic)) {
+    : log_(log),
+      root_(std::move(root)),
+      attic_(std::move(attic)),
+      file_time_(std::time(nullptr) - kPlacedAgeSeconds) {
   for (size_t index = 0; index < log.texts.size(); ++index) {
     text_indexes_.emplace(log.texts[index], static_cast<uint32_t>(index));
   }
@@ -51,6 +70,54 @@ Status PlacedTree::reset() {
   TRY(remove_entry_tree(AT_FDCWD, attic_));
   TRY(check_call_on(attic_, "making", mkdir(attic_.c_str(), S_IRWXU)));
   return create(kRootInode, {UniqueFd(), root_});
+}
+
+// A mount or a second name may lead out of the tree, and the log has no flags or extended
+// attributes.
+bool PlacedTree::adopt(InodeId inode, int folder, const std::string& name) {
+  struct statx info{};
+  if (inode == kNoInode || has(inode) ||
+      statx(folder, name.c_str(), AT_SYMLINK_NOFOLLOW, STATX_BASIC_STATS, &info) != 0) {
+    return false;
+  }
+  const mode_t kind = log_.inodes[inode].mode;
+  const bool fits = S_ISDIR(kind) ? S_ISDIR(info.stx_mode)
+                                  : S_ISREG(kind) && S_ISREG(info.stx_mode) && info.stx_nlink == 1;
+  const bool is_plain =
+      (info.stx_attributes_mask & kStatxMountRoot) != 0 && info.stx_attributes == 0;
+  if (!fits || !is_plain || may_have_xattrs(folder, name)) return false;
+  note_inode(inode, info.stx_ino);
+  if (S_ISREG(kind)) {
+    content_of(inode).size = info.stx_size;
+    forget_bytes(content_of(inode), 0, info.stx_size);
+  }
+  return true;
+}
+
+Result<std::vector<InodeId>> PlacedTree::take_over(
+    const std::function<InodeId(const Dentry&)>& wanted) {
+  if (!adopt(kRootInode, AT_FDCWD, root_))
+    return Error(Code::kNotFound, "no plain folder is there");
+  TRY(check_call_on(attic_, "making", mkdir(attic_.c_str(), S_IRWXU)));
+  std::vector<InodeId> kept = {kRootInode};
+  for (size_t next = 0; next < kept.size(); ++next) {
+    const InodeId folder = kept[next];
+    if (!S_ISDIR(log_.inodes[folder].mode)) continue;
+    TRY(harness::check_interrupt());
+    TRY_ASSIGN(const Spot inside, spot_in(folder, "."));
+    TRY_ASSIGN(const std::vector<std::string> names, names_in_open_folder(inside.folder.get()));
+    for (const std::string& name : names) {
+      const auto text = text_indexes_.find(name);
+      const InodeId inode = text == text_indexes_.end() ? kNoInode : wanted({folder, text->second});
+      if (adopt(inode, inside.folder.get(), name)) {
+        note_name({folder, text->second}, inode);
+        kept.push_back(inode);
+      } else {
+        TRY(remove_entry_tree(inside.folder.get(), name));
+      }
+    }
+  }
+  return kept;
 }
 
 InodeId PlacedTree::inode_at(const Dentry& entry) const {
@@ -140,10 +207,21 @@ Status PlacedTree::create(InodeId inode, const Spot& spot) {
   TRY(check_call_on(spot.name, "making", make()));
   struct stat info{};
   TRY(check_call_on(spot.name, "finding", fstatat(folder, name, &info, AT_SYMLINK_NOFOLLOW)));
-  placed_[inode].number = info.st_ino;
-  by_number_[info.st_ino] = inode;
-  unsettle(inode);
+  note_inode(inode, info.st_ino);
   return {};
+}
+
+void PlacedTree::note_inode(InodeId inode, ino_t number) {
+  placed_[inode].number = number;
+  by_number_[number] = inode;
+  unsettle(inode);
+}
+
+void PlacedTree::note_name(const Dentry& entry, InodeId inode) {
+  placed_.at(inode).names.insert(entry);
+  entries_[entry] = inode;
+  unsettle(entry.folder);
+  unsettle(inode);
 }
 
 Status PlacedTree::add_name(const Dentry& entry, InodeId inode) {
@@ -160,8 +238,7 @@ Status PlacedTree::add_name(const Dentry& entry, InodeId inode) {
   } else {
     TRY(create(inode, to));
   }
-  placed_.at(inode).names.insert(entry);
-  entries_[entry] = inode;
+  note_name(entry, inode);
   return {};
 }
 
@@ -176,6 +253,7 @@ Status PlacedTree::take_name(const Dentry& entry) {
                                                           AT_FDCWD, parked.c_str())));
   placed_.at(inode).names.erase(entry);
   entries_.erase(entry);
+  unsettle(entry.folder);
   return {};
 }
 
@@ -184,6 +262,7 @@ Status PlacedTree::write(InodeId file, const FileContent& wanted, int recording)
   TRY_ASSIGN(const UniqueFd opened, open_inode(file, spot, O_RDWR));
   TRY(patch_file(opened.get(), content_of(file), wanted, recording));
   content_of(file) = wanted;
+  unsettle(file);
   if (wanted.size >= kPinnedBytesMin && pinned_.size() < kPinnedFilesMax) {
     // Not `opened`: a file that is open for writing cannot be executed.
     TRY_ASSIGN(pinned_[file], open_inode(file, spot, O_PATH));
@@ -227,6 +306,7 @@ Result<std::set<Dentry>> PlacedTree::evict(const std::map<InodeId, std::set<std:
   // No name above a folder that is still visible has changed, so it is where the record says.
   for (const auto& [folder, changed] : names) {
     if (!is_visible(folder)) continue;
+    unsettle(folder);
     for (const std::string& name : changed) {
       TRY_ASSIGN(const Spot spot, spot_in(folder, name));
       TRY(remove_entry_tree(spot.folder.get(), name, rescue_big_file));
@@ -240,10 +320,12 @@ Result<std::set<Dentry>> PlacedTree::evict(const std::map<InodeId, std::set<std:
   return evicted;
 }
 
-Status PlacedTree::set_attributes(InodeId inode, const Inode& wanted) {
-  TRY_ASSIGN(const Spot spot, spot_of(inode));
+Status PlacedTree::set_attributes(InodeId inode, const Spot& spot, const Inode& wanted) {
   TRY_ASSIGN(const struct stat info, verify(inode, spot));
   const char* const name = spot.name.c_str();
+  // The same in every state, and in the order of creation. Only an owner may set it.
+  const timespec moment{file_time_, inode};
+  (void)utimensat(spot.folder.get(), name, std::array{moment, moment}.data(), AT_SYMLINK_NOFOLLOW);
   if (info.st_uid != wanted.uid || info.st_gid != wanted.gid) {
     const int changed =
         fchownat(spot.folder.get(), name, wanted.uid, wanted.gid, AT_SYMLINK_NOFOLLOW);
@@ -266,8 +348,35 @@ Status PlacedTree::settle(const std::function<const Inode&(InodeId)>& wanted) {
     }
     if (by_depth.empty()) return {};
     const InodeId deepest = by_depth.extract(by_depth.begin()).value().second;
-    TRY(set_attributes(deepest, wanted(deepest)));
+    TRY_ASSIGN(const Spot spot, spot_of(deepest));
+    TRY(set_attributes(deepest, spot, wanted(deepest)));
+    placed_.at(deepest).settled = stamp_at(spot.folder.get(), spot.name);
   }
+}
+
+PlacedTree::Stamp PlacedTree::stamp_at(int folder, const std::string& name) {
+  struct statx info{};
+  if (statx(folder, name.c_str(), AT_SYMLINK_NOFOLLOW, STATX_BASIC_STATS, &info) != 0) return {};
+  // What passes through a pipe changes its time, and leaves nothing behind.
+  const auto changed = static_cast<uint64_t>(S_ISFIFO(info.stx_mode) ? 0 : info.stx_mtime.tv_sec);
+  return {info.stx_ino,  info.stx_mode,       info.stx_uid, info.stx_gid,
+          info.stx_size, info.stx_attributes, changed};
+}
+
+Result<bool> PlacedTree::is_undisturbed() {
+  const auto differs = [this](InodeId inode, int folder, const std::string& name) {
+    return !unsettled_.contains(inode) && stamp_at(folder, name) != placed_.at(inode).settled;
+  };
+  if (differs(kRootInode, AT_FDCWD, root_)) return false;
+  InodeId folder = kNoInode;
+  Spot inside;
+  for (const auto& [entry, inode] : entries_) {
+    if (std::exchange(folder, entry.folder) != entry.folder) {
+      TRY_ASSIGN(inside, spot_in(folder, "."));
+    }
+    if (differs(inode, inside.folder.get(), log_.texts[entry.name])) return false;
+  }
+  return true;
 }
 
 }  // namespace strata::crash_test

@@ -1,14 +1,15 @@
 // PlacedTree: a real folder, and the record of which inode of a log stands where in it. An inode
 // that loses its last name waits in a second folder, the attic, for its next one.
 //
-// It follows no symbolic link, and changes a file only if that is still the one it made and has no
-// name elsewhere. After an error, only reset() may be called.
+// It follows no symbolic link, and changes a file only if that is still the one it placed and has
+// no name elsewhere. After an error, only reset() may be called.
 //
 // Thread rule: one thread.
 #pragma once
 
 #include <sys/stat.h>
 
+#include <array>
 #include <functional>
 #include <map>
 #include <set>
@@ -32,7 +33,12 @@ class PlacedTree {
 
   // Replaces whatever is at the two paths by empty folders.
   [[nodiscard]] Status reset();
+  // In place of the first reset(): keeps the plain files and folders that stand where one is
+  // wanted, and removes the rest. Returns those that it has kept. Their bytes count as unknown.
+  [[nodiscard]] Result<std::vector<InodeId>> take_over(
+      const std::function<InodeId(const Dentry&)>& wanted);
 
+  [[nodiscard]] size_t name_count() const { return entries_.size(); }
   [[nodiscard]] bool has(InodeId inode) const { return placed_.contains(inode); }
   // Both return kNoInode if there is none.
   [[nodiscard]] InodeId inode_at(const Dentry& entry) const;
@@ -53,16 +59,20 @@ class PlacedTree {
   [[nodiscard]] Result<std::set<Dentry>> evict(
       const std::map<InodeId, std::set<std::string>>& names);
 
-  // The calls above give the owner all rights where they need them. settle() sets the mode and
-  // owner of those inodes, of new ones, and of the ones passed to unsettle().
+  // The calls above give the owner all rights where they need them. settle() sets the mode,
+  // owner and times of the inodes that they have touched, and of the ones passed to unsettle().
   void unsettle(InodeId inode) { unsettled_.insert(inode); }
   [[nodiscard]] Status settle(const std::function<const Inode&(InodeId)>& wanted);
+  // Whether all other inodes are as settle() has left them. It costs a stat for each name.
+  [[nodiscard]] Result<bool> is_undisturbed();
 
  private:
+  using Stamp = std::array<uint64_t, 7>;  // fields of statx
   struct Placed {
     ino_t number = 0;
     std::set<Dentry> names;  // none: it is the root, or in the attic
     FileContent content;
+    Stamp settled = {};
   };
   // Arguments for the *at() calls.
   struct Spot {
@@ -70,6 +80,7 @@ class PlacedTree {
     std::string name;
   };
 
+  [[nodiscard]] static Stamp stamp_at(int folder, const std::string& name);
   [[nodiscard]] std::string attic_path(InodeId inode) const;
   // The inode, its folder, and so on up to the root or the attic.
   [[nodiscard]] std::vector<InodeId> ancestry(InodeId inode) const;
@@ -79,13 +90,17 @@ class PlacedTree {
   [[nodiscard]] Status unlock(InodeId inode, const Spot& spot);
   [[nodiscard]] Result<UniqueFd> open_inode(InodeId inode, const Spot& spot, int flags);
   [[nodiscard]] Status create(InodeId inode, const Spot& spot);
-  [[nodiscard]] Status set_attributes(InodeId inode, const Inode& wanted);
+  [[nodiscard]] bool adopt(InodeId inode, int folder, const std::string& name);
+  void note_inode(InodeId inode, ino_t number);
+  void note_name(const Dentry& entry, InodeId inode);
+  [[nodiscard]] Status set_attributes(InodeId inode, const Spot& spot, const Inode& wanted);
   // Drops the name and those below it from the record, and adds the inodes that have none left.
   void forget_names(const Dentry& top, std::set<InodeId>& nameless);
 
   const CallLog& log_;
   const std::string root_;
   const std::string attic_;
+  const time_t file_time_;  // in the past, so that any later write shows
   std::unordered_map<std::string_view, uint32_t> text_indexes_;
   std::unordered_map<InodeId, Placed> placed_;
   std::unordered_map<ino_t, InodeId> by_number_;

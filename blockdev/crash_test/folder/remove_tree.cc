@@ -48,20 +48,31 @@ Status remove_at_depth(int parent, const std::string& name, const RescueEntry& r
     return Error(Code::kTooLarge, fmt::format("folders are over {} levels deep", kFolderDepthMax));
   }
   (void)fchmodat(parent, name.c_str(), S_IRWXU, 0);
-  UniqueFd opened(openat(parent, name.c_str(), O_RDONLY | O_DIRECTORY | O_NOFOLLOW | O_CLOEXEC));
-  const std::unique_ptr<DIR, int (*)(DIR*)> entries(
-      opened.valid() ? fdopendir(opened.get()) : nullptr, closedir);
-  if (!entries) return outcome(errno);
-  const int folder = opened.release();
-  std::vector<std::string> names;
-  while (const dirent* const entry = readdir(entries.get())) names.emplace_back(entry->d_name);
-  for (const std::string& inner : names) {
-    if (inner != "." && inner != "..") TRY(remove_at_depth(folder, inner, rescue, depth + 1));
-  }
+  const UniqueFd folder(
+      openat(parent, name.c_str(), O_PATH | O_DIRECTORY | O_NOFOLLOW | O_CLOEXEC));
+  if (!folder.valid()) return outcome(errno);
+  const Result<std::vector<std::string>> names = names_in_open_folder(folder.get());
+  if (!names.ok()) return names.error().with_context("removing " + escape_text(name));
+  for (const std::string& inner : *names)
+    TRY(remove_at_depth(folder.get(), inner, rescue, depth + 1));
   return outcome(remove_one_entry(parent, name));
 }
 
 }  // namespace
+
+Result<std::vector<std::string>> names_in_open_folder(int folder) {
+  UniqueFd opened(openat(folder, ".", O_RDONLY | O_CLOEXEC));
+  const std::unique_ptr<DIR, int (*)(DIR*)> entries(
+      opened.valid() ? fdopendir(opened.get()) : nullptr, closedir);
+  if (!entries) return errno_error(errno, "listing a folder");
+  (void)opened.release();
+  std::vector<std::string> names;
+  while (const dirent* const entry = readdir(entries.get())) {
+    const std::string_view name = entry->d_name;
+    if (name != "." && name != "..") names.emplace_back(name);
+  }
+  return names;
+}
 
 Status remove_entry_tree(int parent, const std::string& name, const RescueEntry& rescue) {
   return remove_at_depth(parent, name, rescue, 0);

@@ -3,12 +3,16 @@
 
 #include <functional>
 #include <string>
+#include <vector>
 
 #include "common/base/result.h"
 
 namespace strata::crash_test {
 
 inline constexpr size_t kFolderDepthMax = 512;
+
+// Without "." and "..". `folder` may be open with O_PATH.
+[[nodiscard]] Result<std::vector<std::string>> names_in_open_folder(int folder);
 
 // Is asked about each entry first, and returns true if it has moved the entry away.
 using RescueEntry = std::function<bool(int folder, const std::string& name)>;

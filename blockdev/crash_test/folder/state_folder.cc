@@ -7,6 +7,11 @@
 namespace strata::crash_test {
 namespace {
 
+// A larger folder is searched for untraced changes after its first states, and then only as often
+// as keeps this average.
+constexpr uint64_t kSearchedNamesPerState = 2000;
+constexpr uint64_t kFirstSearchedStates = 3;
+
 // Null if neither has the key.
 template <typename Key, typename Value>
 const Value* find_in_layers(const std::map<Key, Value>& upper, const std::map<Key, Value>& lower,
@@ -36,16 +41,19 @@ StateFolder::StateFolder(const FolderModel& model, int recording, std::string fo
                          std::string attic)
     : model_(model),
       recording_(recording),
-      tree_(model.log(), std::move(folder), std::move(attic)) {
-  foreign_.unknown = true;
-}
+      tree_(model.log(), std::move(folder), std::move(attic)) {}
 
 Status StateFolder::show(FolderTree changes) {
+  const FolderChanges foreign = std::exchange(foreign_, {});
+  const bool is_first = shown_ == 0;
+  bool reuses = !has_outsiders_ && !foreign.unknown;
+  if (reuses && !is_first) reuses = undo(foreign).ok() && look_for_outsiders().ok();
+  ++shown_;
   review_differences(changes);
   wanted_ = std::move(changes);
-  const FolderChanges foreign = std::exchange(foreign_, {});
+  if (reuses && is_first) reuses = take_over().ok();
   // An update fails if the folder is not as expected, as when a file has got a name outside it.
-  if (!foreign.unknown && undo(foreign).ok() && update().ok()) return {};
+  if (reuses && update().ok()) return {};
   Status built = rebuild();
   foreign_.unknown = !built.ok();
   return built;
@@ -73,6 +81,26 @@ InodeId StateFolder::wanted_at(const Dentry& entry) const {
   return inode == nullptr ? kNoInode : *inode;
 }
 
+Status StateFolder::take_over() {
+  const auto wanted = [this](const Dentry& entry) { return wanted_at(entry); };
+  TRY_ASSIGN(const std::vector<InodeId> kept, tree_.take_over(wanted));
+  for (const InodeId inode : kept) {
+    review_entries_of(inode);
+    stale_files_.insert(inode);
+  }
+  return {};
+}
+
+// A checker may leave the work to a process that it has not started, as `docker run` does.
+Status StateFolder::look_for_outsiders() {
+  const uint64_t interval = 1 + tree_.name_count() / kSearchedNamesPerState;
+  if (shown_ > kFirstSearchedStates && shown_ % interval != 0) return {};
+  TRY_ASSIGN(const bool undisturbed, tree_.is_undisturbed());
+  if (undisturbed) return {};
+  expect_outsiders();
+  return Error(Code::kConflict, "another process has changed the folder");
+}
+
 Status StateFolder::rebuild() {
   TRY(tree_.reset());
   review_entries_of(kRootInode);
@@ -84,6 +112,7 @@ Status StateFolder::undo(const FolderChanges& foreign) {
     const InodeId file = tree_.inode_numbered(number);
     if (file == kNoInode) return;
     for (const auto& [start, end] : ranges) forget_bytes(tree_.content_of(file), start, end);
+    tree_.unsettle(file);
     stale_files_.insert(file);
   };
   for (const auto& [number, ranges] : foreign.written) forget(number, ranges);
