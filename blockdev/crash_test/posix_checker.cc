@@ -6,6 +6,7 @@
 #include <algorithm>
 
 #include "blockdev/crash_test/folder/state_folder.h"
+#include "blockdev/crash_test/model/assumptions.h"
 #include "blockdev/crash_test/model/cut_picker.h"
 #include "blockdev/crash_test/model/effects.h"
 #include "blockdev/crash_test/trace/call_recording.h"

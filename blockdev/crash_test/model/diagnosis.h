@@ -29,8 +29,4 @@ using FailsAfter = std::function<Result<bool>(const FolderCut&)>;
 [[nodiscard]] Result<Diagnosis> diagnose_cut(const FolderModel& model, const FolderCut& cut,
                                              const FailsAfter& fails);
 
-// For a verdict: sentences on what counted as durable without its folder's fsync. Empty if nothing
-// did.
-[[nodiscard]] std::string describe_assumption(const FolderModel& model);
-
 }  // namespace strata::crash_test

@@ -7,6 +7,7 @@
 #include <algorithm>
 #include <span>
 
+#include "blockdev/crash_test/model/assumptions.h"
 #include "blockdev/crash_test/model/cut_picker.h"
 #include "blockdev/crash_test/model/diagnosis.h"
 #include "common/base/fault_sampling.h"
