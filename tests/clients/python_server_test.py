@@ -78,6 +78,11 @@ FIXTURES = """
         assert list(BlobServiceClient.from_connection_string(strata_azure).list_containers()) == []
 
 
+    @pytest.mark.parametrize("strata_volume", [["--sector-size", "4096"]], indirect=True)
+    def test_options_of_a_volume(strata_s3, strata_volume):
+        assert "4096 bytes" in strata_s3.run("volume", "show", strata_volume.rpartition("/")[2])
+
+
     def test_they_are_not_reset(strata, strata_s3):
         assert "test-1" in strata_s3.run("bucket", "list")
 """
@@ -187,7 +192,7 @@ class PortAndKeys(unittest.TestCase):
 class Fixtures(unittest.TestCase):
     def test_in_a_users_tests(self):
         results = run_pytest({"test_user.py": FIXTURES}, AWS_PROFILE="production")
-        self.assertEqual(list(results.values()), ["passed"] * 7, results)
+        self.assertEqual(list(results.values()), ["passed"] * 8, results)
 
     def test_the_plugin_loads_with_the_names_that_pytest_6_has(self):
         program = ("import pytest; del pytest.Config, pytest.Parser, pytest.PytestPluginManager\n"
