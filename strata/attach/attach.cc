@@ -51,6 +51,10 @@ Status check_same(const host::Attachment& known, const AttachRequest& request) {
 Status equip(AttachJob& job, Attached& attached, const AttachPlan& request,
              uint64_t allocated_bytes) {
   host::Attachment& attachment = attached.attachment;
+  if (Status fits = host::check_table_fits(attachment.device); !fits.ok()) {
+    if (request.partition != 0) return fits;
+    attached.notes.push_back(fits.error().message);
+  }
   if (request.partition != 0) {
     TRY_ASSIGN(attached.partition_device,
                host::partition_node(attachment.device, request.partition));

@@ -12,6 +12,7 @@ import unittest
 from attach_test import write_partitions
 from attached_volume import AttachedVolumes
 from botocore.exceptions import ClientError
+from disk_images import write_gpt
 from ec2_test import client
 from nbd_leaving_test import FLUSH, READ, TRIM, WRITE, ZERO, Client
 from strata_server import StrataServer, wait_for
@@ -121,6 +122,12 @@ class Served(unittest.TestCase):
         with Client(self.server, "part") as disk:
             self.assertEqual(set(disk.call(READ, 0, MIB)), set(b"p"))
 
+    def test_an_import_takes_no_wrong_range_from_an_mbr_of_small_sectors(self):
+        image = self.server.folder / "usual.raw"
+        image.write_bytes(bytes(MIB))
+        write_partitions(image, [(4096, 4096), (8192, MIB - 8192)])
+        self.assertIn("--sector-size 512", self.refusal("import", "usual", image, "--partition", "1", *LARGE))
+
     def assert_torn_between_sectors(self, name):
         with Client(self.server, name) as disk:
             data = disk.call(READ, 0, MIB)
@@ -153,6 +160,33 @@ class Attached(AttachedVolumes):
         self.verb("detach", str(image))
         self.attach(str(image), *LARGE, "--mount", str(self.mount))
         self.assertEqual((self.mount / "file").read_text(), "kept")
+
+    def test_contents_for_small_sectors_are_named(self):
+        gpt, mbr, bare = (self.folder / name for name in ("gpt.raw", "mbr.raw", "bare.raw"))
+        disk = bytearray(32 * MIB)
+        mbr.write_bytes(disk)
+        self.run_tool("mkfs.ext4", "-qF", "-b4096", f"-Eoffset={MIB}", mbr, "2M")
+        write_partitions(mbr, [(MIB, 2 * MIB)])
+        write_gpt(disk)
+        gpt.write_bytes(disk)
+        mount = ("--mount", str(self.mount))
+        for image in map(str, (gpt, mbr)):
+            for options in (mount, ("--partition", "1", "--mkfs", "ext4")):
+                self.assertIn("counts in 512 bytes", self.refused("attach", image, *LARGE, *options))
+            self.assertIn("--sector-size 512", self.verb("attach", image, *LARGE).stderr)
+            self.verb("detach", image)
+        self.run_tool("mkfs.ext4", "-qF", "-b1024", bare, "4M")
+        self.assertIn("blocks of 1024 bytes", self.refused("attach", str(bare), *LARGE, *mount))
+
+    def test_the_unit_of_an_mbr_is_found_though_its_first_partition_is_blank(self):
+        for sector, start in ((4096, 3 * MIB), (512, 8 * MIB)):
+            image = self.folder / f"mbr{sector}.raw"
+            image.write_bytes(bytes(16 * MIB))
+            self.run_tool("mkfs.ext4", "-qF", "-b4096", f"-Eoffset={start}", image, "4M")
+            write_partitions(image, [(MIB, MIB), (start, 4 * MIB)], sector)
+            device = self.attach(str(image), "--mount", str(self.mount))["device"]
+            self.assertEqual(int(self.run_tool("blockdev", "--getss", device)), sector)
+            self.verb("detach", str(image))
 
     def test_direct_io_takes_whole_sectors_from_memory_at_any_512_bytes(self):
         self.verb("create", "db", "8M", *LARGE)

@@ -162,6 +162,12 @@ std::string describe(const PartitionTable& table) {
 }  // namespace
 }  // namespace partition
 
+uint64_t PartitionTable::end() const {
+  uint64_t out = 0;
+  for (const Partition& one : partitions) out = std::max(out, one.offset + one.size_bytes);
+  return out;
+}
+
 Result<PartitionTable> read_partition_table(DiskImage& disk, uint64_t mbr_sector_bytes) {
   using namespace partition;
   PartitionTable out{"", {}, disk.disk_bytes()};
@@ -169,6 +175,7 @@ Result<PartitionTable> read_partition_table(DiskImage& disk, uint64_t mbr_sector
   if (!mbr) return out;
   if (std::ranges::count(*mbr, kProtective, &MbrEntry::type) != 0) return read_gpt(disk);
   out.kind = "MBR";
+  out.mbr_sector_bytes = mbr_sector_bytes;
   for (uint32_t i = 0; i < mbr->size(); ++i) {
     const MbrEntry& entry = mbr->at(i);
     if (entry.sectors == 0) continue;
@@ -189,6 +196,13 @@ Result<Partition> find_partition(const PartitionTable& table, uint32_t number) {
   if (table.kind.empty()) {
     return Error(Code::kInvalidArgument,
                  "the disk has no partition table (MBR or GPT); leave out --partition");
+  }
+  if (table.end() > table.disk_bytes &&
+      table.end() / table.mbr_sector_bytes * kSectorBytes <= table.disk_bytes) {
+    return Error(Code::kInvalidArgument,
+                 fmt::format("with sectors of {} bytes, the partitions of its MBR reach past the "
+                             "disk's end; they fit with --sector-size 512",
+                             table.mbr_sector_bytes));
   }
   const auto found = std::ranges::find(table.partitions, number, &Partition::number);
   std::string why;

@@ -23,6 +23,10 @@ struct PartitionTable {
   std::string kind;  // "MBR" or "GPT"; empty: the disk has neither
   std::vector<Partition> partitions;
   uint64_t disk_bytes = 0;
+  uint64_t mbr_sector_bytes = kSectorBytes;  // the unit in which an MBR was read
+
+  // Of the partition that reaches farthest.
+  [[nodiscard]] uint64_t end() const;
 };
 
 // mbr_sector_bytes: the unit of an MBR, which does not record it; 512 or 4096. A GPT's own is
@@ -32,7 +36,7 @@ struct PartitionTable {
                                                           uint64_t mbr_sector_bytes = kSectorBytes);
 
 // The partition of that number, if it can hold data and lies within the disk. The error lists the
-// partitions that there are.
+// partitions that there are. An MBR that fits the disk only in smaller units is refused whole.
 [[nodiscard]] Result<Partition> find_partition(const PartitionTable& table, uint32_t number);
 
 }  // namespace strata::image

@@ -11,16 +11,17 @@
 #include <algorithm>
 #include <array>
 #include <cerrno>
-#include <cstring>
 #include <filesystem>
 #include <vector>
 
 #include "blockdev/device/image/image_type.h"
+#include "blockdev/device/image/partition_table.h"
 #include "blockdev/export/host/command.h"
 #include "blockdev/export/host/device_use.h"
 #include "blockdev/export/host/local_image.h"
 #include "blockdev/export/host/partition_node.h"
 #include "common/base/bytes.h"
+#include "common/base/parse.h"
 #include "common/base/strings.h"
 #include "common/base/unique_fd.h"
 #include "common/base/user_input.h"
@@ -76,6 +77,7 @@ Result<Filesystem> only_filesystem(const std::string& device, bool read_only) {
   if (!advice.empty()) return Error(Code::kConflict, device + " cannot be mounted" + advice);
   // Let mount try any other type: it supports more than blkid classes as filesystems.
   if (!whole.type.empty()) return Filesystem{device, whole.type};
+  TRY(check_table_fits(device));
   if (whole.partition_table.empty()) {
     return Error(Code::kConflict,
                  fmt::format("{} has no filesystem to mount; --mkfs ext4 makes one", device));
@@ -135,6 +137,7 @@ Result<DeviceContent> probe_with_blkid(const std::string& device, uint64_t offse
   out.type = blkid_value(probe.output, "TYPE=");
   out.filesystem = blkid_value(probe.output, "USAGE=") == "filesystem";
   out.partition_table = blkid_value(probe.output, "PTTYPE=");
+  out.block_bytes = parse_u64(blkid_value(probe.output, "BLOCK_SIZE=")).value_or(0);
   // Signatures of several filesystems: the device must not count as blank.
   if (probe.status != 0 && out.type.empty()) out.type = "ambiguous";
   return out;
@@ -149,13 +152,49 @@ Status read_signature_areas(LocalImage& device, uint64_t offset) {
   return {};
 }
 
-// Whether blkid finds a signature at the start of the first partition, assuming this sector size.
-Result<bool> has_signature_at(const std::string& device, uint64_t first_sector,
-                              uint64_t sector_bytes, uint64_t device_bytes) {
-  const uint64_t offset = first_sector * sector_bytes;
-  if (offset >= device_bytes) return false;
-  TRY_ASSIGN(const DeviceContent there, content_of(device, offset));
-  return !there.type.empty();
+Result<uint32_t> sector_bytes_of(const std::string& device) {
+  const UniqueFd fd(open(device.c_str(), O_RDONLY | O_CLOEXEC));
+  int bytes = 0;
+  if (!fd.valid() || ioctl(fd.get(), BLKSSZGET, &bytes) != 0) {
+    return errno_error(errno, "opening " + device);
+  }
+  return static_cast<uint32_t>(bytes);
+}
+
+// An MBR does not record its unit. It is the one with which a partition begins with a signature;
+// in doubt, the device's own.
+Result<uint32_t> unit_of_mbr(const std::string& device, LocalImage& file, uint32_t own) {
+  const uint32_t other = own == kSectorBytesUsual ? kSectorBytesLarge : kSectorBytesUsual;
+  TRY_ASSIGN(const auto disk, image::open_image(image::Format::kRaw, file));
+  const auto table = image::read_partition_table(*disk, other);
+  if (!table.ok() || table->kind != "MBR" || table->end() > table->disk_bytes) return own;
+  for (const image::Partition& one : table->partitions) {
+    for (const uint32_t unit : {own, other}) {
+      const uint64_t offset = one.offset / other * unit;
+      if (offset >= table->disk_bytes) continue;
+      TRY_ASSIGN(const DeviceContent there, content_of(device, offset));
+      if (!there.type.empty()) return unit;
+    }
+  }
+  return own;
+}
+
+Error other_sectors_needed(const std::string& what, uint32_t own, uint32_t needed) {
+  return {Code::kConflict,
+          fmt::format("{}, but the device has sectors of {} bytes; attach, import or restore the "
+                      "disk with --sector-size {}",
+                      what, own, needed)};
+}
+
+// The kernel would only say "wrong fs type, bad option, bad superblock".
+Status check_blocks_fit(const std::string& device) {
+  const Result<uint32_t> own = sector_bytes_of(device);
+  if (!own.ok() || *own == kSectorBytesUsual) return {};
+  const auto found = probe_with_blkid(device, 0);
+  if (!found.ok() || found->block_bytes == 0 || found->block_bytes >= *own) return {};
+  return other_sectors_needed(
+      fmt::format("the {} on {} has blocks of {} bytes", found->type, device, found->block_bytes),
+      *own, kSectorBytesUsual);
 }
 
 }  // namespace
@@ -173,30 +212,28 @@ Result<DeviceContent> content_of(const std::string& device, uint64_t offset) {
 }
 
 Result<uint32_t> sector_bytes_for(const std::string& device) {
-  constexpr size_t kEntries = 446;    // of the table in the first sector, 16 bytes each
-  constexpr size_t kFirstSector = 8;  // in an entry
-  constexpr size_t kSignature = 510;
-  const UniqueFd fd(open(device.c_str(), O_RDONLY | O_CLOEXEC));
-  if (!fd.valid()) return errno_error(errno, "opening " + device);
-  uint64_t bytes = 0;
-  if (ioctl(fd.get(), BLKGETSIZE64, &bytes) != 0) return errno_error(errno, "size of " + device);
-  std::array<std::byte, size_t{2} * kSectorBytesLarge> start{};
-  const ssize_t got = pread(fd.get(), start.data(), start.size(), 0);
-  if (got < 0) return errno_error(errno, "reading " + device);
-  if (got < static_cast<ssize_t>(start.size())) return kSectorBytesUsual;
-  const auto is_gpt = [&](size_t at) { return std::memcmp(&start[at], "EFI PART", 8) == 0; };
-  if (is_gpt(kSectorBytesUsual)) return kSectorBytesUsual;
-  if (is_gpt(kSectorBytesLarge)) return kSectorBytesLarge;
-  const bool table =
-      start[kSignature] == std::byte{0x55} && start[kSignature + 1] == std::byte{0xaa};
-  const uint64_t first = load_little<uint32_t>(&start[kEntries + kFirstSector]);
-  if (!table || first == 0) return kSectorBytesUsual;
+  constexpr size_t kSignatureAt = 510;
+  constexpr size_t kStartBytes = size_t{2} * kSectorBytesLarge;
+  TRY_ASSIGN(const uint32_t own, sector_bytes_of(device));
+  TRY_ASSIGN(const auto file, LocalImage::open(device));
+  TRY_ASSIGN(const ByteVector start, image::read_up_to(*file, 0, kStartBytes));
+  if (start.size() < kStartBytes) return own;
+  for (const uint32_t unit : {own, kSectorBytesUsual, kSectorBytesLarge}) {
+    if (as_text(start).substr(unit).starts_with("EFI PART")) return unit;
+  }
+  if (load_little<uint16_t>(&start[kSignatureAt]) != 0xaa55) return own;
   TRY_ASSIGN(const DeviceContent content, content_of(device));
-  if (content.partition_table.empty()) return kSectorBytesUsual;
-  TRY_ASSIGN(const bool usual, has_signature_at(device, first, kSectorBytesUsual, bytes));
-  if (usual) return kSectorBytesUsual;
-  TRY_ASSIGN(const bool large, has_signature_at(device, first, kSectorBytesLarge, bytes));
-  return large ? kSectorBytesLarge : kSectorBytesUsual;
+  if (content.partition_table.empty()) return own;
+  return unit_of_mbr(device, *file, own);
+}
+
+Status check_table_fits(const std::string& device) {
+  const Result<uint32_t> own = sector_bytes_of(device);
+  if (!own.ok() || *own == kSectorBytesUsual) return {};
+  const Result<uint32_t> needed = sector_bytes_for(device);
+  if (!needed.ok() || *needed == *own) return {};
+  return other_sectors_needed(
+      fmt::format("the partition table of {} counts in {} bytes", device, *needed), *own, *needed);
 }
 
 void find_partitions(const std::string& device) {
@@ -240,6 +277,7 @@ Result<std::string> mount_device(const std::string& device, const std::string& f
   const std::string_view mode = read_only ? "ro" : "";
   const auto mounted = try_mount(found.device, folder, {mode, quirks.twin});
   if (mounted.ok()) return std::string();
+  TRY(check_blocks_fit(found.device));
   if (!read_only || quirks.no_replay.empty()) return mounted.error();
   if (journal == Journal::kRequired) {
     return Error(mounted.error().code, kNeedsReplayReason, mounted.error().message);

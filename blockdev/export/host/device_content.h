@@ -14,6 +14,7 @@ struct DeviceContent {
   std::string type;             // "ext4", "LVM2_member"; empty: nothing known
   bool filesystem = false;      // `type` names a filesystem
   std::string partition_table;  // "gpt", "dos"; empty: none
+  uint64_t block_bytes = 0;     // the least that the filesystem reads or writes; 0: not known
 };
 
 // offset: where on the device to look. A device that cannot be read is an error, never blank.
@@ -22,10 +23,11 @@ struct DeviceContent {
 inline constexpr uint32_t kSectorBytesUsual = 512;
 inline constexpr uint32_t kSectorBytesLarge = 4096;
 
-// The size of sectors that the device must have for its partition table to make sense: tables count
-// in sectors, and `attach` once made devices with sectors of 4096 bytes. Everything else on a disk
-// counts in bytes or in blocks of its own, and is the same with sectors of 512 bytes.
+// The size of sectors that the device must have for its partition table to make sense, since tables
+// count in sectors. The device's own if nothing speaks against that.
 [[nodiscard]] Result<uint32_t> sector_bytes_for(const std::string& device);
+// kConflict if that is less than the device's own: its partitions are then missing or misplaced.
+[[nodiscard]] Status check_table_fits(const std::string& device);
 
 // Registers the device's partitions with the kernel, if it has not found them itself, and makes
 // their nodes.
