@@ -97,6 +97,18 @@ class SparseDisks(unittest.TestCase):
         self.volume("import", "copy", self.folder / "top")
         self.check_copy()
 
+    def test_a_child_of_a_split_vmdk(self) -> None:
+        self.make_disk(TIB)
+        self.shell("qemu-img convert -O vmdk -o subformat=twoGbMaxExtentSparse disk.raw base.vmdk")
+        self.shell("qemu-img create -f vmdk -b base.vmdk -F vmdk top")
+        for image in ("-f raw disk.raw", "top"):
+            self.shell(f"qemu-io -c 'write -P 7 300G 4k' -c 'write -z 1M 64k' {image}")
+        before = os.times().children_user
+        self.volume("import", "copy", self.folder / "top")
+        spent = os.times().children_user - before
+        self.check_copy()
+        self.assertLess(spent, 10, "QEMU looked up every grain")
+
     def test_an_encrypted_slow_volume_is_exported_in_each_format(self) -> None:
         self.make_disk(TIB)
         self.shell("tar -Sczf disk.tgz disk.raw")

@@ -56,7 +56,7 @@ Result<std::vector<DiskRange>> read_data_map(ImageFile& file, Type type) {
   std::vector<DiskRange> map;
   if (type == Type::kVhdx) {
     TRY_ASSIGN(const auto disk, open_vhdx(file));
-    add_stored(map, *disk, disk->disk_bytes());
+    map = read_data_map(*disk);
   } else if (type == Type::kQcow) {
     TRY(add_qcow_tables(file, map));
   } else if (type == Type::kQcow2) {
@@ -67,6 +67,12 @@ Result<std::vector<DiskRange>> read_data_map(ImageFile& file, Type type) {
   } else {
     add_to_map(map, 0, kDiskBytesMax);
   }
+  return map;
+}
+
+std::vector<DiskRange> read_data_map(const DiskImage& disk) {
+  std::vector<DiskRange> map;
+  add_stored(map, disk, disk.disk_bytes());
   return map;
 }
 

@@ -25,6 +25,8 @@ struct DiskRange {
 // file; for other types one range covers any disk. A VHDX's log is not read: it must have been
 // replayed, as it is once QEMU has opened the file. kCorrupt if the tables make no sense.
 [[nodiscard]] Result<std::vector<DiskRange>> read_data_map(ImageFile& file, Type type);
+// The same for an image that is open, in whole MiB.
+[[nodiscard]] std::vector<DiskRange> read_data_map(const DiskImage& disk);
 
 // Sorts the ranges, and joins those that are at most `gap_bytes` apart.
 [[nodiscard]] std::vector<DiskRange> join_ranges(std::vector<DiskRange> ranges, uint64_t gap_bytes);

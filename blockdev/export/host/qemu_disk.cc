@@ -7,6 +7,7 @@
 #include <algorithm>
 #include <nlohmann/json.hpp>
 
+#include "blockdev/export/host/chain_data.h"
 #include "blockdev/export/host/command.h"
 #include "common/base/codec/json.h"
 
@@ -16,8 +17,12 @@ namespace {
 // ImageSource has locked the files, unless the user accepts their writers. Only this option reaches
 // the extents of a VMDK.
 constexpr const char* kShareFiles = "--force-share";
-// Reading so many zeroes takes about as long as starting qemu-img once more.
-constexpr uint64_t kSkippedBytesMin = 64 * kMiB;
+
+// Passing over such a hole takes about as long as starting qemu-img once more. In a VMDK it reads
+// no zeroes, but looks up every grain, and each start opens all extents.
+uint64_t skipped_bytes_min(const ImageChain& chain) {
+  return has_slow_image(chain) ? 64 * kMiB : 2 * kGiB + chain.extents().size() * 32 * kMiB;
+}
 
 }  // namespace
 
@@ -42,22 +47,8 @@ Result<std::unique_ptr<QemuDisk>> QemuDisk::open(ImageChain chain, std::string f
         Code::kTooLarge,
         fmt::format("the disk in the image has {} bytes, more than 64 TiB", out->disk_bytes_));
   }
-  TRY(out->map_data());
+  TRY_ASSIGN(out->data_, data_of_chain(out->chain_, skipped_bytes_min(out->chain_)));
   return out;
-}
-
-Status QemuDisk::map_data() {
-  if (std::ranges::none_of(chain_.images(), image::needs_data_map,
-                           &ImageChain::TypedFile::second)) {
-    data_.push_back({0, disk_bytes_});
-    return {};
-  }
-  for (const auto& [file, type] : chain_.images()) {
-    TRY_ASSIGN(std::vector<image::DiskRange> ranges, image::read_data_map(*file, type));
-    ranges.insert(ranges.end(), data_.begin(), data_.end());
-    data_ = image::join_ranges(std::move(ranges), kSkippedBytesMin);
-  }
-  return {};
 }
 
 Result<bool> QemuDisk::read(uint64_t offset, MutableBytes to) {

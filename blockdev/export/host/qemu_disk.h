@@ -27,7 +27,6 @@ class QemuDisk final : public image::DiskImage {
  private:
   QemuDisk(ImageChain chain, std::string folder)
       : chain_(std::move(chain)), folder_(std::move(folder)) {}
-  [[nodiscard]] Status map_data();
   [[nodiscard]] Status copy_range(image::DiskRange range, const UnnamedFile& target,
                                   const std::string& folder, uint64_t target_offset) const;
 
