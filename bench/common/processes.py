@@ -22,9 +22,13 @@ class BenchError(Exception):
     """An expected failure; the message says what to do."""
 
 
+def die_with_parent() -> None:
+    _libc.prctl(PR_SET_PDEATHSIG, signal.SIGKILL)
+
+
 def _set_apart():
     os.setpgid(0, 0)  # Popen's process_group needs Python 3.11
-    _libc.prctl(PR_SET_PDEATHSIG, signal.SIGKILL)
+    die_with_parent()
 
 
 class Child:

@@ -24,7 +24,7 @@ from typing import Any
 
 from bench.common import nbd_wire
 from bench.common.nbd_wire import FLUSH, READ, WRITE
-from bench.common.processes import BenchError
+from bench.common.processes import BenchError, die_with_parent
 from bench.compare.own_fio.values import directions
 
 Options = dict[str, str]
@@ -185,6 +185,7 @@ class Client:
 
 
 def _process(options: Options, number: int, parent: Connection) -> None:
+    die_with_parent()  # multiprocessing ends its children only at an orderly exit
     try:
         with nbd_wire.Wire(*nbd_wire.parse_address(options["uri"])) as wire:
             client = Client(options, number, wire)

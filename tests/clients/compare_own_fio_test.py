@@ -9,13 +9,13 @@ import sys
 import tempfile
 import unittest
 
-from strata_server import ACCESS_KEY, BINARY, SECRET_KEY, StrataServer
+from strata_server import ACCESS_KEY, BINARY, SECRET_KEY, StrataServer, wait_for
 
 ROOT = pathlib.Path(__file__).resolve().parents[2]
 sys.path.insert(0, str(ROOT))
 
 from bench.common import nbd_wire  # noqa: E402
-from bench.common.processes import BenchError  # noqa: E402
+from bench.common.processes import BenchError, Child  # noqa: E402
 from bench.compare import fio  # noqa: E402
 
 MIB = 1 << 20
@@ -125,6 +125,18 @@ class OwnFio(unittest.TestCase):
         self.assertGreater(run(rw="randread")["read"]["lat_ns"]["percentile"]["1"], 19e6)
         with self.assertRaisesRegex(BenchError, "answered with error"):
             run(offset_increment=8 * MIB)
+
+    def test_no_process_of_the_client_in_python_writes_on_after_a_stop(self):
+        server = self.enterContext(StrataServer(environment={"STRATA_VOLUMES": "disk:8M"}))
+        fio.write_job_file(self.folder / "long.fio", "long", fio.Job({
+            "uri": server.nbd_uri("disk"), "rw": "write", "bs": 4096, "size": MIB, "numjobs": 2, "rate_iops": 10,
+            "runtime": "600000ms"}))
+        command = [sys.executable, "-m", "bench.compare.nbd_job", "--output=/dev/null", self.folder / "long.fio"]
+        with (Child(command, self.folder / "log", os.environ | {"PYTHONPATH": str(ROOT)}),
+              nbd_wire.Wire(*nbd_wire.parse_address(server.nbd_uri("disk"))) as wire):
+            wait_for(lambda: any(wire.request(nbd_wire.READ, length=4096)), 30, "the first write")
+        wait_for(lambda: json.loads(server.run_verb("volume", "show", "disk", "--json").stdout)["clients"] == 0, 20,
+                 "the clients to be gone")
 
     def test_a_file_is_overwritten_only_when_that_is_allowed_and_it_is_free(self):
         image = self.theirs.with_name("a:b.img")
