@@ -62,14 +62,14 @@ std::string process_status_value(pid_t process, const std::string& key) {
   return {};
 }
 
+}  // namespace
+
 // A container's first process may never reap it. Its files are open until its last thread ends.
 bool has_process_exited(pid_t process) {
   const std::string state = process_status_value(process, "State");
   return state.empty() ||
          (state.starts_with('Z') && process_status_value(process, "Threads") == "1");
 }
-
-}  // namespace
 
 std::vector<pid_t> processes_logging_to(const std::string& log) {
   return processes_where([&](pid_t process) {

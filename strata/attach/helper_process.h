@@ -31,4 +31,6 @@ void wait_for_device_tools(const std::string& disk, const std::string& device);
 // Whether a signal or a debugger has stopped it.
 [[nodiscard]] bool is_process_stopped(pid_t process);
 
+[[nodiscard]] bool has_process_exited(pid_t process);
+
 }  // namespace strata::app

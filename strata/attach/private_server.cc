@@ -255,7 +255,12 @@ Status PrivateServer::launch() const {
     command.push_back(fmt::format("--{}=off", listener.name));
   }
   drop_server_settings();
-  TRY(host::start_daemon(command, log_path()));
+  TRY_ASSIGN(const pid_t server, host::start_daemon(command, log_path()));
+  // After become_owner() a child is not dumpable until its exec, so /proc hides its log.
+  const auto is_seen = [&] {
+    return has_process_exited(server) || !processes_logging_to(log_path()).empty();
+  };
+  (void)wait_until(is_seen, kPrivateStartTime);
   if (wait_until_ready()) return {};
   const auto output = io::read_file(files, log_path(), kPrivateFileBytesMax);
   return Error(Code::kIo,

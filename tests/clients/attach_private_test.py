@@ -173,6 +173,13 @@ class WithoutRoot(WithoutServer):
         self.program = ["env", "SUDO_UID=65534", *as_root]
         self.assertIn("is detached", self.detach(image))
 
+    def test_sudo_detaches_after_the_server_of_its_user_was_killed(self):
+        image = self.image("qcow2")
+        self.become_nobody()
+        self.kill_server(self.attach(image, "--writable")["data"])
+        self.program = ["env", "SUDO_UID=65534", self.program[-1]]
+        self.assertNotIn("did not start", self.detach(image))
+
     def test_root_in_an_unprivileged_container_gets_an_address(self):
         image = self.image()
         self.program = ["setpriv", "--bounding-set=-sys_admin", "--inh-caps=-sys_admin", *self.program]
