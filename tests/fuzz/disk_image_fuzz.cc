@@ -48,9 +48,9 @@ extern "C" int LLVMFuzzerTestOneInput(const uint8_t* data, size_t size) {
     const auto same = (*opened)->read(at, again);
     CHECK(any.ok() == same.ok(), "it was read before");
     if (any.ok() && *any) CHECK(first == again, "it reads as something else");
-    const uint64_t data = (*opened)->next_data(at);
-    CHECK(data >= at);
-    if (data >= at + first.size()) CHECK(any.ok() && !*any, "data would be skipped");
+    const uint64_t next = (*opened)->next_data(at);
+    CHECK(next >= at);
+    if (next >= at + first.size()) CHECK(any.ok() && !*any, "data would be skipped");
   }
   return 0;
 }
