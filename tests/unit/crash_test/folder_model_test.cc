@@ -16,7 +16,7 @@ namespace strata::crash_test {
 namespace {
 
 // A workload in the folders "a" and "b". Blocks have four bytes; zeroes read as '_'.
-class ModelledFolder : public testing::Test {
+class ModelledFolder : public ::testing::Test {
  protected:
   using Texts = std::set<std::string>;
 
