@@ -104,6 +104,24 @@ std::vector<exports::MemoryVolume> memory_volumes_of(const ServeOptions& options
   return volumes;
 }
 
+Result<std::unique_ptr<volume::Catalog>> open_volume_catalog(const ServeOptions& options,
+                                                             const BlockServer::Deps& deps) {
+  const auto open_image = std::bind_front(
+      qemu::open_served_image,
+      qemu::ServerSettings{options.data, volumes_path(options.data), options.volumes_direct});
+  return volume::Catalog::open(
+      deps.files, volumes_path(options.data), deps.clock, deps.random,
+      {.registry = &deps.registry,
+       .direct = options.volumes_direct,
+       .ledger = &deps.ledger,
+       .data_keys = &deps.data_keys,
+       .why_no_cluster = no_rbd_pool,
+       .attachment_problem = std::bind_front(broken_attachment, std::ref(deps.files), options.data),
+       .memory = &deps.memory,
+       .store = options.store_name(volume::kDrivesStore),
+       .open_served_image = open_image});
+}
+
 }  // namespace
 
 BlockServer::BlockServer(const Deps& deps, std::unique_ptr<volume::Catalog> catalog)
@@ -119,22 +137,8 @@ Result<std::unique_ptr<BlockServer>> BlockServer::open(const ServeOptions& optio
   io::FileSystem& files = deps.files;
   RandomSource& random = deps.random;
   metrics::Registry& registry = deps.registry;
-  const auto open_image = std::bind_front(
-      qemu::open_served_image,
-      qemu::ServerSettings{options.data, volumes_path(options.data), options.volumes_direct});
   std::unique_ptr<volume::ClusterVolumes> cluster;  // before the catalogue, which it outlives
-  TRY_ASSIGN(std::unique_ptr<volume::Catalog> catalog,
-             volume::Catalog::open(files, volumes_path(options.data), deps.clock, random,
-                                   {.registry = &registry,
-                                    .direct = options.volumes_direct,
-                                    .ledger = &deps.ledger,
-                                    .data_keys = &deps.data_keys,
-                                    .why_no_cluster = no_rbd_pool,
-                                    .attachment_problem = std::bind_front(
-                                        broken_attachment, std::ref(files), options.data),
-                                    .memory = &deps.memory,
-                                    .store = options.store_name(volume::kDrivesStore),
-                                    .open_served_image = open_image}));
+  TRY_ASSIGN(std::unique_ptr<volume::Catalog> catalog, open_volume_catalog(options, deps));
   TRY_ASSIGN(cluster, open_cluster_volumes(options));
   if (cluster) TRY(catalog->use_cluster(*cluster));
   for (const VolumeOption& spec : options.volumes) TRY(ensure_volume(*catalog, spec));

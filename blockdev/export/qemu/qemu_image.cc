@@ -187,7 +187,7 @@ class QemuImage final : public volume::ServedImage {
 };
 
 Result<ImageFiles> open_allowed_files(const volume::DeviceReference& disk, image::Type type) {
-  const Error not_allowed(
+  Error not_allowed(
       Code::kPermissionDenied,
       fmt::format("{} names other files than when the volume was created, or they are damaged, or "
                   "their owner or permissions differ; delete the volume, which keeps the files, "
