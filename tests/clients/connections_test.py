@@ -1,6 +1,7 @@
 """Thousands of connections at once: most idle, a thousand busy, some that send byte by byte and some that
 close their half. All that asked are answered, memory stays bounded, and descriptors return."""
 
+import contextlib
 import os
 import resource
 import selectors
@@ -30,8 +31,11 @@ class Signer(Wire):
 
 def descriptors_of(pid):
     """Without the tables of the index, which has more of them the more was written."""
-    return sum(not os.path.realpath(f"/proc/{pid}/fd/{one}").endswith((".sst", ".seg"))
-               for one in os.listdir(f"/proc/{pid}/fd"))
+    count = 0
+    for one in os.listdir(f"/proc/{pid}/fd"):
+        with contextlib.suppress(FileNotFoundError):  # it was closed meanwhile
+            count += not os.readlink(f"/proc/{pid}/fd/{one}").endswith((".sst", ".seg"))
+    return count
 
 
 def resident_bytes(pid):
