@@ -109,9 +109,11 @@ class ServedImages(unittest.TestCase):
         self.idle(name)
 
     def qemus(self) -> list[int]:
-        """The server's children, as descriptors that become readable when they have ended."""
+        """The server's QEMUs, as descriptors that become readable when they have ended."""
         lists = pathlib.Path(f"/proc/{self.server.process.pid}/task").glob("*/children")
-        found = [os.pidfd_open(int(pid)) for one in lists for pid in one.read_text().split()]
+        children = [int(pid) for one in lists for pid in one.read_text().split()]
+        # A sanitizer's symbolizer is a child too.
+        found = [os.pidfd_open(pid) for pid in children if "qemu" in pathlib.Path(f"/proc/{pid}/comm").read_text()]
         for one in found:
             self.addCleanup(os.close, one)
         return found
