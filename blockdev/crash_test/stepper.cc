@@ -14,7 +14,7 @@
 #include <condition_variable>
 #include <deque>
 #include <fstream>
-#include <future>
+#include <latch>
 
 #include "blockdev/crash_test/steps.h"
 #include "blockdev/crash_test/trace/file_operation.h"
@@ -42,14 +42,13 @@ class Stepper {
     unseen_file_.reset(
         open(workload_.unseen_file.c_str(), O_WRONLY | O_CREAT | O_TRUNC | O_CLOEXEC, 0600));
     if (!unseen_file_.valid()) return errno_error(errno, "opening " + workload_.unseen_file);
-    std::future<Result<UniqueFd>> installed = installed_.get_future();
     TRY_ASSIGN(std::thread shell, start_thread("the workload", [this] { run_shell(); }));
-    Result<UniqueFd> listener = installed.get();
-    if (!listener.ok()) {
+    install_ended_.wait();
+    if (!installed_.ok()) {
       shell.join();
-      return listener.error();
+      return installed_.error();
     }
-    listener_ = std::move(*listener);
+    listener_ = std::move(*installed_);
     const Result<std::thread> receiver =
         start_thread("the workload's system calls", [this] { receive_calls(); });
     if (!receiver.ok()) give_up(receiver.error());
@@ -70,9 +69,9 @@ class Stepper {
 
   // A filter binds only the thread that installs it, and what that thread starts.
   void run_shell() {
-    Result<UniqueFd> listener = intercept_file_changes();
-    const bool installed = listener.ok();
-    installed_.set_value(std::move(listener));
+    installed_ = intercept_file_changes();
+    const bool installed = installed_.ok();
+    install_ended_.count_down();
     if (!installed) return;
     const pid_t shell = fork();
     if (shell == 0) {
@@ -190,7 +189,9 @@ class Stepper {
   UniqueFd unseen_file_;
   UnseenList unseen_;  // of the receiving thread
   UniqueFd listener_;
-  std::promise<Result<UniqueFd>> installed_;
+  Result<UniqueFd> installed_ = UniqueFd();
+  // Not a promise: UBSan checks its virtual calls with a write, which nobody would resume yet.
+  std::latch install_ended_{1};
   Mutex mutex_;
   std::condition_variable has_pending_;
   std::deque<Pending> pending_ GUARDED_BY(mutex_);  // at most one for each thread of the workload
