@@ -9,6 +9,7 @@ import time
 import unittest
 
 from attach_alone import NOBODY, WithoutServer
+from served_images import qemus_of
 
 
 class PrivateServer(WithoutServer):
@@ -87,8 +88,7 @@ class PrivateServer(WithoutServer):
         self.attach(image, "--writable")
         self.assertNotIn("may lack writes", self.detach(image))
         data = self.attach(image, "--writable")["data"]
-        lists = pathlib.Path(f"/proc/{self.server_id(data)}/task").glob("*/children")
-        self.kill(int("".join(one.read_text() for one in lists)))
+        self.kill(*qemus_of(self.server_id(data)))
         self.assertIn("may lack writes", self.detach(image))
 
 

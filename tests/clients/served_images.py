@@ -29,6 +29,13 @@ KINDS = {"qcow2": ("qcow2", "lazy_refcounts=on"), "vmdk": ("vmdk", "subformat=mo
 CANNOT_BE_CHECKED = 63  # the exit status of `qemu-img check` for a VHD
 
 
+def qemus_of(server: int) -> list[int]:
+    """Not all of its children: a sanitizer's symbolizer is one too."""
+    lists = pathlib.Path(f"/proc/{server}/task").glob("*/children")
+    return [int(pid) for one in lists for pid in one.read_text().split()
+            if "qemu" in pathlib.Path(f"/proc/{pid}/comm").read_text()]
+
+
 def run(*command: object) -> "subprocess.CompletedProcess[str]":
     return subprocess.run([str(word) for word in command], capture_output=True, text=True, timeout=120, check=False)
 
@@ -110,10 +117,7 @@ class ServedImages(unittest.TestCase):
 
     def qemus(self) -> list[int]:
         """The server's QEMUs, as descriptors that become readable when they have ended."""
-        lists = pathlib.Path(f"/proc/{self.server.process.pid}/task").glob("*/children")
-        children = [int(pid) for one in lists for pid in one.read_text().split()]
-        # A sanitizer's symbolizer is a child too.
-        found = [os.pidfd_open(pid) for pid in children if "qemu" in pathlib.Path(f"/proc/{pid}/comm").read_text()]
+        found = [os.pidfd_open(pid) for pid in qemus_of(self.server.process.pid)]
         for one in found:
             self.addCleanup(os.close, one)
         return found
