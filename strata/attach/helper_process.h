@@ -14,7 +14,8 @@
 namespace strata::app {
 
 // The processes whose standard error is this file. One of host::start_daemon() holds its parent's
-// locks until that is so. Whoever has such a lock therefore finds it, even before its exec.
+// locks until that is so. Whoever has such a lock therefore finds it, even before its exec, unless
+// the parent has changed its user: /proc then hides the descriptors until the exec.
 [[nodiscard]] std::vector<pid_t> processes_logging_to(const std::string& log);
 
 // Sends them the signal, and SIGKILL if that does not end them. Returns when their files are
