@@ -25,12 +25,18 @@ constexpr auto kFaultTraits = std::to_array<FaultTraits>({
     {Excuse::kFull, "was done, and the program was killed before the response"},
     {Excuse::kRetryable, "got only half of its body", Effect::kCut},
     {Excuse::kFull, "got a body with one wrong bit", Effect::kCorrupt},
+    {Excuse::kFull, "was denied", Effect::kError, {"denied"}},
     {Excuse::kRetryable, "was done, but got an internal error", Effect::kLostResponse, {"internal"}},
     {Excuse::kFull, "was not done, and the program was killed"},
     {Excuse::kRetryable, "was throttled once", Effect::kError, {"throttle"}},
     {Excuse::kRetryable, "lost its connection, and was not done", Effect::kReset},
     {Excuse::kRetryable, "found the service unavailable once", Effect::kError, {"unavailable"}},
+    {Excuse::kFull, "was told that its credentials had expired", Effect::kError, {"expired"}},
+    {Excuse::kFull, "was throttled several times, each after its body was read", Effect::kError, {"throttle"}},
+    {Excuse::kFull, "was throttled several times", Effect::kError, {"throttle"}},
     {Excuse::kFull, "found the service unavailable at every retry", Effect::kError, {"unavailable"}},
+    {Excuse::kRetryable, "got no response, on a connection that stayed open"},
+    {Excuse::kRetryable, "got half of its body, and then the connection fell silent"},
 });
 // clang-format on
 static_assert(kFaultTraits.size() == json_names(FaultKind()).size());
@@ -65,6 +71,9 @@ bool fault_fits(FaultKind kind, const RequestTraits& request) {
       return wrote && request.request_bytes <= kLateBodyBytesMax;
     case kConflict:
       return writes && request.conditional && &request.api == &gateway::kS3Api;
+    case kBurstAfterBody:
+      return writes && request.request_bytes > 0;
+    case kStallInBody:
     case kCut:
     case kCorrupt: {
       const bool downloads = operation.kind == gateway::OperationKind::kRead ||

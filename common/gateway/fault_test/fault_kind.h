@@ -28,17 +28,24 @@ enum class FaultKind : uint8_t {
   kKillAfter,
   kCut,
   kCorrupt,
+  kDenied,
   kErrorAfterWrite,
   kKillBefore,
   kThrottle,
   kReset,
   kUnavailable,
+  kExpired,
+  kBurstAfterBody,
+  kBurst,
   kOutage,
+  kStall,
+  kStallInBody,
 };
 JSON_NAMES(FaultKind, "interleave", "empty-page", "short-page", "lost-answer", "partial",
            "error-in-200", "duplicate", "reorder", "late-write", "slow-write", "conflict",
-           "kill-after", "cut", "corrupt", "error-after-write", "kill-before", "throttle", "reset",
-           "unavailable", "outage")
+           "kill-after", "cut", "corrupt", "denied", "error-after-write", "kill-before", "throttle",
+           "reset", "unavailable", "expired", "burst-after-body", "burst", "outage", "stall",
+           "stall-in-body")
 
 // Whether a correct program may fail because of the fault.
 enum class Excuse : uint8_t {
@@ -60,6 +67,16 @@ struct FaultTraits {
 }
 [[nodiscard]] constexpr bool lands_late(FaultKind kind) {
   return kind == FaultKind::kLateWrite || kind == FaultKind::kSlowWrite;
+}
+[[nodiscard]] constexpr bool is_burst(FaultKind kind) {
+  return kind == FaultKind::kBurst || kind == FaultKind::kBurstAfterBody;
+}
+[[nodiscard]] constexpr bool stalls(FaultKind kind) {
+  return kind == FaultKind::kStall || kind == FaultKind::kStallInBody;
+}
+// Whether the run lasts as long as the client's back-off or time-out: seconds, or minutes.
+[[nodiscard]] constexpr bool costs_waiting(FaultKind kind) {
+  return is_burst(kind) || kind == FaultKind::kOutage || stalls(kind);
 }
 
 // A late write's body waits in memory.
