@@ -9,6 +9,8 @@
 
 #include "common/auth/access/pattern.h"
 #include "common/base/strings.h"
+#include "common/gateway/fault_test/search/order.h"
+#include "common/gateway/fault_test/search/sample.h"
 
 namespace strata::fault_test {
 namespace {
@@ -52,6 +54,11 @@ struct Position {
   Point point;
   uint64_t series_length = 0;
   bool stands_out = false;  // although key_shape() puts it into the series
+  bool is_in_sample = true;
+
+  [[nodiscard]] bool is_in_middle() const {
+    return !stands_out && point.occurrence > 2 && point.occurrence + 2 <= series_length;
+  }
 };
 
 // A name such as "v2" or "feed" seems generated. It is not if both runs have it, and no other key
@@ -68,6 +75,17 @@ void mark_own_names(std::vector<Position>& positions, const Trace& other_run) {
     by_letters[series_key(*at.line, letters)].push_back(&at);
   }
   for (const auto& [letters, equal] : by_letters) equal.front()->stands_out = equal.size() == 1;
+}
+
+// A long series is tried at its ends. Of what remains, there may still be too many.
+void mark_sample(std::vector<Position>& positions, const Trace& trace) {
+  Lines candidates;
+  for (Position& at : positions) {
+    at.is_in_sample = !at.is_in_middle() || at.series_length <= kWholeSeriesMax;
+    if (at.is_in_sample) candidates.push_back(at.line);
+  }
+  const std::set<const TraceLine*> outside = outside_sample(candidates, trace);
+  for (Position& at : positions) at.is_in_sample = at.is_in_sample && !outside.contains(at.line);
 }
 
 // Counts occurrences as the server will.
@@ -97,6 +115,7 @@ std::vector<Position> positions_in(const Baseline& baseline) {
                          equal.size()});
   }
   mark_own_names(positions, baseline.second);
+  mark_sample(positions, baseline.first);
   return positions;
 }
 
@@ -160,12 +179,13 @@ class Planner {
     }
     std::ranges::stable_sort(ranked_, {}, &Ranked::rank);
     for (Ranked& one : ranked_) plan_.faults.push_back(std::move(one.fault));
+    plan_.faults = order_faults(std::move(plan_.faults));
     return std::move(plan_);
   }
 
  private:
   struct Ranked {
-    std::tuple<bool, bool, bool, FaultKind, bool> rank;
+    std::tuple<bool, bool> rank;  // among the faults of one kind and operation
     PlannedFault fault;
   };
   static constexpr std::string_view kNotSelected = "not selected";
@@ -174,22 +194,28 @@ class Planner {
     std::erase_if(plan_.unmatched, [&fault](const std::string& pattern) {
       return access::glob_matches(pattern, fault.name);
     });
-    const bool in_middle =
-        !at.stands_out && at.point.occurrence > 2 && at.point.occurrence + 2 <= at.series_length;
-    const std::string_view reason =
-        why_left_out(fault, in_middle && at.series_length > kWholeSeriesMax);
+    std::string_view reason = why_left_out(fault, !at.is_in_sample);
+    if (reason.empty() && !claim_wait(fault)) {
+      reason = "further bursts and stalls, which take long (--only with their kind tries all)";
+    }
     if (!reason.empty()) {
       ++plan_.left_out[std::string(reason)];
       return;
     }
-    const bool commits = at.line->writes && at.point.conditional;
-    const bool goes_first = fault.kind == FaultKind::kInterleave
-                                ? at.line->writes
-                                : commits && fault.kind <= FaultKind::kConflict;
-    // An outage takes seconds.
-    ranked_.push_back(
-        {{fault.kind == FaultKind::kOutage, in_middle, !goes_first, fault.kind, !commits},
-         std::move(fault)});
+    ranked_.push_back({{!at.is_in_sample, at.is_in_middle()}, std::move(fault)});
+  }
+
+  // Retries and time-outs are a client's settings, and seldom differ by request. So an operation
+  // gets one burst of each kind, and an API one stall for its reads and one for its writes.
+  [[nodiscard]] bool claim_wait(const PlannedFault& fault) {
+    if (!is_burst(fault.kind) && !stalls(fault.kind)) return true;
+    const bool is_asked_for =
+        std::ranges::any_of(selection_.only, [&fault](const std::string& one) {
+          return !one.starts_with('*') && any_selects({one}, fault);
+        });
+    const Point& point = fault.trial.point;
+    const std::string operation = stalls(fault.kind) ? "" : point.operation;
+    return is_asked_for || waits_.emplace(fault.kind, point.api, operation, fault.writes).second;
   }
 
   [[nodiscard]] std::string_view why_left_out(const PlannedFault& fault,
@@ -211,6 +237,7 @@ class Planner {
 
   const Selection& selection_;
   std::vector<Ranked> ranked_;
+  std::set<std::tuple<FaultKind, std::string, std::string, bool>> waits_;
   Plan plan_;
 };
 
