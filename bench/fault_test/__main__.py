@@ -36,6 +36,7 @@ def timed(arguments: list[str], log: pathlib.Path) -> tuple[str, float, float]:
 
 def measure(binary: str, log: pathlib.Path) -> tuple[int, Cost, Cost]:
     options = [word for pair in COMMANDS.items() for word in pair]
+    options += ["--skip", "stall*"]  # curl would wait for ever
     output, wall, cpu = timed([binary, "fault-test", "--buckets", "bench", "--json", *options], log)
     runs = parse_json(output[output.index("{"):])["runs"]
     body = " && ".join("sh -c " + shlex.quote(command) for command in COMMANDS.values())

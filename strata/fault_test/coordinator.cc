@@ -9,11 +9,20 @@ namespace strata::app {
 namespace {
 
 constexpr int kCoordinatorPollMs = 50;
+constexpr std::chrono::seconds kUnexplainedWaitMax{3};
 
 struct RunInFlight {
   fault_test::Search::Run run;
   SteadyTime began;
+  bool explained = false;
 };
+
+void explain_wait(const fault_test::Search& search, RunInFlight& one, harness::Progress& progress) {
+  if (one.explained || std::chrono::steady_clock::now() - one.began < kUnexplainedWaitMax) return;
+  one.explained = true;
+  const std::string awaited = fault_test::Search::awaited_by(one.run);
+  if (!awaited.empty()) progress.announce(search.progress() + ", " + awaited);
+}
 
 Status collect_result(fault_test::Search& search, RunnerLink& runner,
                       std::optional<RunInFlight>& in_flight) {
@@ -43,6 +52,7 @@ Status coordinate_runs(fault_test::Search& search, std::vector<RunnerLink>& runn
         in_flight[i] = {std::move(*run), std::chrono::steady_clock::now()};
         if (search.progress() != shown) progress.show(shown = search.progress());
       }
+      explain_wait(search, *in_flight[i], progress);
       awaited.push_back({runners[i].descriptor(), POLLIN, 0});
     }
     if (!awaited.empty()) poll(awaited.data(), awaited.size(), kCoordinatorPollMs);

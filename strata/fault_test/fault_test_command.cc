@@ -56,7 +56,8 @@ void add_fault_test_options(CLI::App& command, FaultTestArguments& into) {
   option("--skip", into.skip, "FAULT", "Leave this kind, name or glob out; may be repeated")
       ->allow_extra_args(false);
   flag("--all-requests", into.all_requests, "Also the middle of a long series of equal requests");
-  option("--outage", into.outage, "TIME", "How long an outage lasts")->capture_default_str();
+  option("--outage", into.outage, "TIME",
+         "How long an outage or denial lasts (default: up to 130s)");
   flag("--list", into.list, "Print the names of the faults, and try none");
   group = "Budget and report";
   option("--jobs", into.jobs, "N", "Runs at a time, each with its own server")

@@ -87,9 +87,7 @@ Result<FaultTestSettings> parse_fault_test_settings(const FaultTestArguments& ar
   }
   TRY_ASSIGN(out.time, read_time_option("--time", arguments.time));
   TRY_ASSIGN(search.timeout, read_time_option("--timeout", arguments.timeout));
-  TRY_ASSIGN(const auto outage, read_time_option("--outage", arguments.outage));
-  if (!outage) return Error(Code::kInvalidArgument, "--outage is a time such as 20s");
-  search.outage = *outage;
+  TRY_ASSIGN(search.outage, read_time_option("--outage", arguments.outage));
   search.must_succeed = arguments.must_succeed;
   search.keep_going = arguments.keep_going;
   search.only_plan = arguments.list;

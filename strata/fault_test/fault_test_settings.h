@@ -20,7 +20,7 @@ struct FaultTestArguments {
   std::string runs;
   std::string time;
   std::string timeout;
-  std::string outage = "20s";
+  std::string outage;
   std::string junit;
   bool must_succeed = false;
   bool keep_going = false;

@@ -117,6 +117,10 @@ class JobRun {
     workload.environment.push_back(fmt::format("FAULT_COPY={}", copy));
     workload.watch = [this] { return take_marks(); };
     workload.wake = pipe_->descriptor();
+    workload.revise_timeout = [this]() -> Result<std::chrono::milliseconds> {
+      TRY_ASSIGN(const fault_test::ExtraTime extra, call(fault_test::kTimeIsUp, {}));
+      return std::chrono::milliseconds(request_.timeout_ms + extra.total_ms);
+    };
     return group_.start(std::move(workload));
   }
 
@@ -142,7 +146,7 @@ class JobRun {
     const bool kills = fault && fault_test::kills(*fault);
     TRY(start_next_copy());
     bool held = false;
-    if (kills || fault == FaultKind::kInterleave) {
+    if (kills || request_.trial.interleaves()) {
       TRY_ASSIGN(held, wait_until_held());
     }
     if (held && kills) {

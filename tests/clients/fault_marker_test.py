@@ -221,6 +221,19 @@ def test_typo(strata):
             "test_without_mock_aws": "passed",
             "test_no_request": "Failed: strata_fault_test: the test sent no request to Strata"})
 
+    def test_a_stall_is_not_the_tests_own_time(self):
+        results = results_of('''
+from botocore.config import Config
+@pytest.mark.strata_fault_test(only="stall", timeout=4)
+@pytest.mark.parametrize("seconds", [2, 60])
+def test_reads(s3, seconds):
+    response = boto3.client("s3", config=Config(read_timeout=seconds)).head_object(Bucket="shop", Key="a")
+    __import__("threading").Event().wait(2 * response["ResponseMetadata"]["RetryAttempts"])
+''')
+        self.assertEqual(results, {
+            "test_reads[2]": "passed",
+            "test_reads[60]": "Failed: FAILED: HeadObject shop/a got no response, on a connection that stayed open"})
+
     def test_the_option_chooses_one_fault(self):
         test = '''
 @pytest.mark.strata_fault_test(must_succeed=True)

@@ -38,7 +38,7 @@ class Outcomes(FaultTestCase):
 
     def test_jobs_report_the_first_failure_of_the_plan(self):
         report = self.report("--jobs", "4", run="put a 1", check="test $FAULT_STATUS = 0")
-        self.assertEqual([one["outcome"] for one in report["faults"]], ["failed"] + ["not_tried"] * 9)
+        self.assertEqual([one["outcome"] for one in report["faults"]], ["failed"] + ["not_tried"] * 13)
 
     def test_a_workload_may_give_up_unless_it_must_succeed(self):
         report = self.report(run="put a 1", check="true")
@@ -86,7 +86,7 @@ class Outcomes(FaultTestCase):
 class Reports(FaultTestCase):
     def test_a_budget_says_what_it_left(self):
         report = self.report("--runs", "3", run="put a 1", check="true")
-        self.assertEqual((report["tried"], report["not_tried"]), (3, {"beyond --runs": 7}))
+        self.assertEqual((report["tried"], report["not_tried"]), (3, {"beyond --runs": 11, "skipped": 1}))
 
     def test_the_time_ends_a_run_that_hangs(self):
         report = self.report("--time", "5s", "--only", "lost-answer,reset", check="true",

@@ -21,8 +21,9 @@ class Writes(FaultTestCase):
                              check="cat $FAULT_OUTPUT; echo $FAULT_STATUS $FAULT_LAST_MARK $(get a || echo none)")
         self.assertEqual(by_kind(seen), {
             "lost-answer": "000 0 over new", "late-write": "000 0 over new", "slow-write": "000 0 over new",
-            "error-after-write": "500 0 over new", "conflict": "409 0 over none", "reset": "000 0 over none",
+            "error-after-write": "500 0 over new", "denied": "403 0 over none", "reset": "000 0 over none",
             "throttle": "503 0 over none", "unavailable": "503 0 over none", "outage": "503 0 over none",
+            "expired": "400 0 over none", "burst": "503 0 over none", "burst-after-body": "503 0 over none",
             "kill-after": "137 new", "kill-before": "137 none"})
 
     def test_a_late_write_undoes_later_ones_in_each_cloud(self):
@@ -89,7 +90,7 @@ class Reads(FaultTestCase):
         commands = {"setup": "put a 0000", "run": "get a 2> /dev/null",
                     "check": "echo $FAULT_STATUS $(cat $FAULT_OUTPUT)"}
         self.assertEqual(by_kind(self.observed(**commands)).keys(),
-                         {"cut", "throttle", "reset", "unavailable", "outage"})
+                         {"cut", "throttle", "reset", "unavailable", "outage", "denied", "expired", "burst"})
         self.assertEqual(by_kind(self.observed("--only", "cut,corrupt", **commands)),
                          {"cut": "18 00", "corrupt": "0 0010"})
 

@@ -35,6 +35,8 @@ class FaultTestCase(unittest.TestCase):
 
     def command(self, *options, **commands):
         words = [word for name, text in commands.items() for word in ("--" + name, ". ./functions; " + text)]
+        if not any("stall" in option for option in options):
+            words += ["--skip", "stall*"]  # curl has no time-out by default
         return [os.path.abspath(BINARY), "fault-test", "--buckets", "shop:public-write", *words, *options]
 
     def start(self, *options, **commands):

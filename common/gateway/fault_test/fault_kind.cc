@@ -32,7 +32,7 @@ constexpr auto kFaultTraits = std::to_array<FaultTraits>({
     {Excuse::kRetryable, "lost its connection, and was not done", Effect::kReset},
     {Excuse::kRetryable, "found the service unavailable once", Effect::kError, {"unavailable"}},
     {Excuse::kFull, "was told that its credentials had expired", Effect::kError, {"expired"}},
-    {Excuse::kFull, "was throttled several times, each after its body was read", Effect::kError, {"throttle"}},
+    {Excuse::kFull, "was throttled at one try or more, after its body was read", Effect::kError, {"throttle"}},
     {Excuse::kFull, "was throttled several times", Effect::kError, {"throttle"}},
     {Excuse::kFull, "found the service unavailable at every retry", Effect::kError, {"unavailable"}},
     {Excuse::kRetryable, "got no response, on a connection that stayed open"},
@@ -50,7 +50,9 @@ bool fault_fits(FaultKind kind, const RequestTraits& request) {
   const bool writes = !operation.is_read_only();
   const bool wrote = writes && request.succeeded;
   // The part of a batch has no connection of its own.
-  if (request.in_batch) return kind == kUnavailable || (kind == kErrorAfterWrite && wrote);
+  if (request.in_batch) {
+    return kind == kUnavailable || kind == kDenied || (kind == kErrorAfterWrite && wrote);
+  }
   switch (kind) {
     case kEmptyPage:
       return has(gateway::kEmptyPage) && request.page_entries > 0;
@@ -72,7 +74,8 @@ bool fault_fits(FaultKind kind, const RequestTraits& request) {
     case kConflict:
       return writes && request.conditional && &request.api == &gateway::kS3Api;
     case kBurstAfterBody:
-      return writes && request.request_bytes > 0;
+      return writes && request.request_bytes > 0 &&
+             request.api.has_buckets;  // others read it first
     case kStallInBody:
     case kCut:
     case kCorrupt: {
@@ -92,6 +95,10 @@ bool fault_fits(FaultKind kind, const RequestTraits& request) {
 
 const FaultTraits& traits_of(FaultKind kind) {
   return kFaultTraits.at(static_cast<size_t>(kind));
+}
+
+bool can_begin_pair(FaultKind kind) {
+  return traits_of(kind).effect && !costs_waiting(kind);
 }
 
 std::vector<FaultKind> fitting_faults(const RequestTraits& request) {

@@ -74,6 +74,19 @@ struct FaultTraits {
 [[nodiscard]] constexpr bool stalls(FaultKind kind) {
   return kind == FaultKind::kStall || kind == FaultKind::kStallInBody;
 }
+// Whether the fault is meant to last until the client gives the request up.
+[[nodiscard]] constexpr bool forces_giving_up(FaultKind kind) {
+  return kind == FaultKind::kDenied || kind == FaultKind::kOutage;
+}
+[[nodiscard]] constexpr bool hits_retries(FaultKind kind) {
+  return forces_giving_up(kind) || is_burst(kind) || kind == FaultKind::kExpired;
+}
+// Whether the client is left halfway, so that it matters what another does before its retry.
+[[nodiscard]] constexpr bool leaves_halfway(FaultKind kind) {
+  return kind == FaultKind::kCut || kind == FaultKind::kLostResponse;
+}
+// Whether a second fault may follow in the same run: this one is quick, and holds no request.
+[[nodiscard]] bool can_begin_pair(FaultKind kind);
 // Whether the run lasts as long as the client's back-off or time-out: seconds, or minutes.
 [[nodiscard]] constexpr bool costs_waiting(FaultKind kind) {
   return is_burst(kind) || kind == FaultKind::kOutage || stalls(kind);
@@ -82,13 +95,13 @@ struct FaultTraits {
 // A late write's body waits in memory.
 inline constexpr uint64_t kLateBodyBytesMax = 128 * kMiB;
 
-// A request and its response, in a run without a fault.
+// A request that had no fault, and its response.
 struct RequestTraits {
   const gateway::Api& api;
   gateway::OperationTraits operation;
   bool conditional = false;
   bool in_batch = false;
-  uint64_t request_bytes = 0;
+  uint64_t request_bytes = 0;  // 1 for a body of unknown length
   bool succeeded = false;
   uint64_t response_bytes = 0;  // of the body; UINT64_MAX: unknown
   size_t page_entries = 0;

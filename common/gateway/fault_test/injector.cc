@@ -64,6 +64,10 @@ void Injector::add_routes(gateway::Router& router, const std::function<bool()>& 
     if (spec.point.pattern.size() > kShapeBytesMax || spec.outage_ms > kOutageMsMax) {
       return Error(Code::kInvalidArgument, "the trial's pattern or outage is too long");
     }
+    if (spec.then && (!spec.fault || !can_begin_pair(*spec.fault) ||
+                      spec.then->point.pattern.size() > kShapeBytesMax)) {
+      return Error(Code::kInvalidArgument, "the trial's second fault cannot follow its first");
+    }
     if (const std::shared_ptr<Trial> abandoned = current()) abandoned->set_paused(true);
     replace(std::make_shared<Trial>(std::move(spec)));
     return {};
@@ -71,6 +75,10 @@ void Injector::add_routes(gateway::Router& router, const std::function<bool()>& 
   router.add(kGetTrial, [this]() -> Result<TrialState> {
     TRY_ASSIGN(const auto trial, running());
     return trial->state();
+  });
+  router.add(kTimeIsUp, [this]() -> Result<ExtraTime> {
+    TRY_ASSIGN(const auto trial, running());
+    return trial->time_is_up();
   });
   router.add(kChangeCopy, [this](const CopyChange& change) -> Status {
     TRY_ASSIGN(const auto trial, running());

@@ -4,52 +4,83 @@
 #include <set>
 #include <utility>
 
-#include "common/auth/access/pattern.h"
 #include "common/gateway/fault_test/key_shape.h"
 
 namespace strata::fault_test {
 namespace {
 
-// For a client that retries without a pause.
-constexpr uint64_t kOutageHitsMax = 50;
+constexpr uint64_t kSequelPerOperationMax = 8;
+constexpr size_t kDeletedKeysMax = 100'000;
 constexpr std::chrono::seconds kRunningWritesTimeout{10};
 constexpr uint64_t kWholeTraceLinesMax = 40;
 constexpr uint64_t kLinesBeforeFault = 6;
 constexpr uint64_t kLinesAfterFault = 12;
 
+uint64_t whole_ms(Duration length) {
+  return static_cast<uint64_t>(length / std::chrono::milliseconds(1));
+}
+
 }  // namespace
+
+uint64_t Trial::sender_at(int socket) {
+  uint64_t by_time = 0;
+  {
+    const MutexLock lock(mutex_);
+    if (!copies_overlap_ || paused_) return copy_;
+    by_time = copy_;
+  }
+  return senders_.copy_at(socket).value_or(by_time);
+}
 
 Trial::Turn Trial::admit(bool writes) {
   if (!is_late()) return Turn::kGo;
   const MutexLock lock(mutex_);
-  const bool is_due =
-      spec_.fault == FaultKind::kSlowWrite ? writes : writes_since_hold_ >= spec_.later_writes;
+  // A workload that checks its own result must see the late write.
+  const bool may_be_check =
+      !writes && entered_ == 1 && summary_.late.later_writes >= spec_.later_writes;
+  const bool is_due = spec_.fault == FaultKind::kSlowWrite ? writes : may_be_check;
   if (hold_ == Hold::kHeld && is_due) hold_ = Hold::kReleased;
   return hold_ == Hold::kReleased ? Turn::kWait : Turn::kGo;
 }
 
 bool Trial::reaches_point(const TraceLine& line) {
-  const Point& point = spec_.point;
-  return spec_.fault && copy_ == spec_.copy && line.api == point.api &&
-         line.operation == point.operation && line.condition.empty() != point.conditional &&
-         access::glob_matches(point.pattern, line.shape) && ++matched_ == point.occurrence;
+  return spec_.fault && copy_ == spec_.copy && is_in_series(line, spec_.point) &&
+         ++matched_ == spec_.point.occurrence;
 }
 
-Trial::Choice Trial::choose(const TraceLine& line, const std::string& identity) {
+bool Trial::reaches_second_point(const TraceLine& line, bool is_retry) {
+  if (!spec_.then || first_.identity.empty()) return false;
+  if (spec_.then->at_retry) return is_retry;
+  const Point& point = spec_.then->point;
+  return is_in_series(line, point) && ++matched_second_ == point.occurrence;
+}
+
+void Trial::begin_hit(Hit& hit, FaultKind kind, const std::string& identity) const {
+  hit.identity = identity;
+  if (hits_retries(kind)) hit.retries.emplace(kind, spec_, std::chrono::steady_clock::now());
+}
+
+Trial::Choice Trial::choose(const TraceLine& line, const std::string& identity, uint64_t attempt) {
+  const auto fails_again = [&](Hit& hit) {
+    return hit.retries && hit.identity == identity &&
+           hit.retries->fails_again(std::chrono::steady_clock::now(), attempt);
+  };
   const MutexLock lock(mutex_);
   if (paused_) return Choice::kIgnore;
+  if (line.copy != spec_.copy) return Choice::kRecord;
+  if (fails_again(first_)) return Choice::kFault;
+  if (fails_again(second_)) return Choice::kSecondFault;
+  ++summary_.operations[operation_key(line)];
   if (reaches_point(line)) {
-    chosen_ = identity;
-    fault_end_ = Deadline::after(std::chrono::milliseconds(spec_.outage_ms));
+    begin_hit(first_, *spec_.fault, identity);
     return Choice::kFault;
   }
-  if (identity != chosen_) return Choice::kRecord;
-  if (spec_.fault == FaultKind::kOutage && ++outage_hits_ < kOutageHitsMax &&
-      !fault_end_.passed(std::chrono::steady_clock::now())) {
-    return Choice::kFault;
+  const bool is_retry = identity == first_.identity && !std::exchange(summary_.retried, true);
+  if (reaches_second_point(line, is_retry)) {
+    begin_hit(second_, spec_.then->kind, identity);
+    return Choice::kSecondFault;
   }
-  summary_.retried = true;
-  return Choice::kRecord;
+  return is_retry ? Choice::kRetry : Choice::kRecord;
 }
 
 void Trial::hold() {
@@ -57,7 +88,6 @@ void Trial::hold() {
   summary_.fired = true;
   // The workload may have ended since the request was chosen.
   hold_ = paused_ ? after_hold() : Hold::kHeld;
-  writes_since_hold_ = 0;
 }
 
 Trial::Turn Trial::held_turn() const {
@@ -68,24 +98,63 @@ Trial::Turn Trial::held_turn() const {
 
 uint64_t Trial::add_locked(TraceLine line) {
   line.number = ++summary_.total;
-  line.copy = line.note.empty() ? copy_ : spec_.copy;
+  if (!line.target.empty()) line.copy = line.note.empty() ? copy_ : spec_.copy;
   if (lines_.size() < kTraceLinesMax || !line.note.empty()) lines_[line.number] = std::move(line);
   return summary_.total;
+}
+
+void Trial::add_to_sequel(const TraceLine& line, uint64_t number) {
+  if (first_.identity.empty() || line.copy != spec_.copy || !line.note.empty()) return;
+  if (++since_fault_[operation_key(line)] <= kSequelPerOperationMax || line.retry) {
+    sequel_.insert(number);
+  }
 }
 
 uint64_t Trial::add(TraceLine line) {
   const MutexLock lock(mutex_);
   ++summary_.requests;
+  add_to_sequel(line, summary_.total + 1);
   return add_locked(std::move(line));
+}
+
+void Trial::begin_stall() {
+  const MutexLock lock(mutex_);
+  summary_.fired = true;
+  silent_since_ = std::chrono::steady_clock::now();
+}
+
+void Trial::end_stall() {
+  const MutexLock lock(mutex_);
+  stalled_ = std::chrono::steady_clock::now() - *std::exchange(silent_since_, std::nullopt);
+}
+
+bool Trial::is_paused() const {
+  const MutexLock lock(mutex_);
+  return paused_;
+}
+
+void Trial::note_change(const TraceLine& line, const std::string& resource, bool deleted) {
+  if (spec_.fault != FaultKind::kLateWrite) return;
+  const MutexLock lock(mutex_);
+  if (!line.note.empty()) {
+    summary_.late.undid_delete = !deleted && line.condition.empty() && deleted_.contains(resource);
+  } else if (!deleted) {
+    deleted_.erase(resource);
+  } else if (hold_ == Hold::kHeld && deleted_.size() < kDeletedKeysMax) {
+    deleted_.insert(resource);
+  }
 }
 
 void Trial::complete(TraceLine line) {
   const MutexLock lock(mutex_);
-  if (line.writes && line.status != 0 && line.status < 400) ++writes_since_hold_;
-  summary_.fired = summary_.fired || !line.note.empty();
+  if (!line.note.empty()) {
+    (line.second ? summary_.second_fired : summary_.fired) = true;
+  } else if (is_late() && summary_.fired && line.writes && line.status != 0 && line.status < 400) {
+    ++summary_.late.later_writes;
+    if (hold_ == Hold::kNone) summary_.late.was_early = true;
+  }
   const auto found = lines_.find(line.number);
   if (found == lines_.end()) return;
-  line.copy = found->second.copy;
   found->second = std::move(line);
 }
 
@@ -132,9 +201,21 @@ TrialState Trial::state() const {
   return {hold_ == Hold::kHeld};
 }
 
+ExtraTime Trial::time_is_up() {
+  const MutexLock lock(mutex_);
+  if (silent_since_) {
+    summary_.silent_ms = whole_ms(std::chrono::steady_clock::now() - *silent_since_);
+  }
+  Duration extra = stalled_;
+  if (first_.retries) extra += first_.retries->back_off();
+  if (second_.retries) extra += second_.retries->back_off();
+  return {whole_ms(extra)};
+}
+
 void Trial::change_copy(const CopyChange& change) {
   const MutexLock lock(mutex_);
   copy_ = change.copy;
+  if (hold_ == Hold::kHeld && spec_.interleaves()) copies_overlap_ = true;
   if (hold_ == Hold::kHeld && change.release) hold_ = after_hold();
 }
 
@@ -170,12 +251,18 @@ Trace Trial::trace() const {
     if (!line.note.empty()) noted.insert(number);
   }
   Trace out = summary_;
+  if (first_.retries) out.failed_tries = first_.retries->failures();
+  const std::optional<FailingRetries>& last = spec_.then ? second_.retries : first_.retries;
+  out.outlasted = last && last->was_outlasted();
   for (const auto& [number, line] : lines_) {
+    if (sequel_.contains(number)) out.sequel.push_back(line);
     const auto near = noted.lower_bound(number - std::min(number, kLinesAfterFault));
     const bool is_near = near != noted.end() && *near <= number + kLinesBeforeFault;
     if (spec_.fault && !is_near && out.total > kWholeTraceLinesMax) continue;
     out.lines.push_back(line);
-    if (spec_.fault) out.lines.back().shape.clear();
+    if (!spec_.fault) continue;
+    out.lines.back().shape.clear();
+    out.lines.back().fits.clear();
   }
   return out;
 }

@@ -5,10 +5,11 @@
 
 #include "common/gateway/fault_test/buffered_body.h"
 #include "common/gateway/fault_test/key_shape.h"
+#include "common/gateway/fault_test/request_names.h"
 #include "common/gateway/faults/fault_plan.h"
 #include "common/gateway/faults/shaped_body.h"
-#include "common/gateway/parameters.h"
 #include "common/gateway/protocol.h"
+#include "common/net/http/on_socket.h"
 
 namespace strata::fault_test {
 namespace {
@@ -17,41 +18,11 @@ using gateway::Response;
 using Turn = Trial::Turn;
 
 constexpr std::chrono::milliseconds kHoldStep{1};
+constexpr std::chrono::milliseconds kSilenceStep{50};
 // In case the runner has gone.
 constexpr std::chrono::hours kHoldMax{1};
 // What the journal shows in place of a rule's id.
 constexpr std::string_view kJournalRule = "fault-test";
-
-std::optional<std::string> query_value(std::string_view query, std::string_view name) {
-  while (!query.empty()) {
-    std::optional<gateway::QueryPair> pair = gateway::take_pair(query);
-    if (!pair) break;
-    if (pair->name == name) return std::move(pair->value);
-  }
-  return std::nullopt;
-}
-
-std::string_view condition_of(const http::RequestHead& head) {
-  for (const std::string_view name :
-       {"if-match", "if-none-match", "if-unmodified-since", "x-goog-if-generation-match",
-        "x-goog-if-metageneration-match", "x-ms-blob-condition-appendpos", "x-ms-lease-id"}) {
-    if (head.headers.find(name) != nullptr) return name;
-  }
-  for (const std::string_view name : {"ifGenerationMatch", "ifMetagenerationMatch"}) {
-    if (query_value(head.query, name)) return name;
-  }
-  return {};
-}
-
-std::string resource_of(const gateway::Request& request, gateway::OperationKind kind) {
-  const std::string& resource = request.summary.resource;
-  if (kind != gateway::OperationKind::kList) return resource;
-  for (const std::string_view name : {"prefix", "directory"}) {
-    const std::string prefix = query_value(request.head.query, name).value_or("");
-    if (!prefix.empty()) return fmt::format("{}/{:.1024}", resource, prefix);
-  }
-  return resource;
-}
 
 class TrialPlan final : public gateway::FaultPlan {
  public:
@@ -92,12 +63,14 @@ class TrialPlan final : public gateway::FaultPlan {
     if (line_.number == 0) co_return;
     const bool kills_now = chosen_ && fault_ == FaultKind::kKillAfter;
     if (kills_now) exchange_.reset();  // the client learns of it only when the handler ends
+    if (chosen_ && fault_ == FaultKind::kStallInBody) chosen_ = stall_in_body(response);
     complete_line(response);
     if (kills_now) (void)co_await hold();
     leave();
   }
 
   [[nodiscard]] std::optional<gateway::ApiError> error_of_key(std::string_view key) override {
+    trial_->note_change(line_, fmt::format("{}/{}", line_.resource, key), true);
     return rules_ != nullptr ? rules_->error_of_key(key) : std::nullopt;
   }
   [[nodiscard]] std::optional<size_t> entries_of_page(bool may_be_empty) override {
@@ -116,15 +89,19 @@ class TrialPlan final : public gateway::FaultPlan {
              .condition = std::string(condition_of(request.head)),
              .writes = !traits_.is_read_only()};
     line_.shape = key_shape(line_.resource);
+    const auto* const socket = dynamic_cast<const http::OnSocket*>(&exchange_);
+    line_.copy = trial_->sender_at(socket != nullptr ? socket->descriptor() : -1);
     if (!within_) {
       const bool admitted = co_await wait_for_turn(false);
       if (!admitted) co_return false;
     }
     const Trial::Choice choice =
-        trial_->choose(line_, fmt::format("{} {} {} {}", line_.operation, line_.resource,
-                                          request.head.target, request.head.headers.get("range")));
+        trial_->choose(line_, identity_of(request), attempt_of(request.head));
     if (choice == Trial::Choice::kIgnore) co_return true;
-    chosen_ = choice == Trial::Choice::kFault;
+    line_.retry = choice == Trial::Choice::kRetry;
+    line_.second = choice == Trial::Choice::kSecondFault;
+    if (line_.second) fault_ = trial_->spec().then->kind;
+    chosen_ = line_.second || choice == Trial::Choice::kFault;
     // Not for every write: SQS's ReceiveMessage may wait for 20 s.
     if (chosen_ || (line_.writes && request.summary.api->has_buckets)) {
       entered_ = true;
@@ -139,11 +116,17 @@ class TrialPlan final : public gateway::FaultPlan {
   // False if the request is dropped.
   [[nodiscard]] async::Task<bool> begin_fault(FaultKind kind) {
     line_.note = codec::json_name(kind);
+    if (kind == FaultKind::kBurstAfterBody || kind == FaultKind::kStall) co_await discard_body();
+    if (kind == FaultKind::kStall) {
+      line_.number = trial_->add(line_);
+      (void)co_await stay_silent();
+      co_return false;
+    }
     if (const FaultTraits& traits = traits_of(kind); traits.effect) {
       use_rule(*traits.effect, traits.error);
       co_return true;
     }
-    if (kind == FaultKind::kKillAfter) co_return true;
+    if (kind == FaultKind::kKillAfter || kind == FaultKind::kStallInBody) co_return true;
     if (buffered_) {
       chosen_ = co_await buffered_->receive(kLateBodyBytesMax);
       if (!chosen_) co_return true;
@@ -151,6 +134,35 @@ class TrialPlan final : public gateway::FaultPlan {
     }
     const bool goes_on = co_await hold();
     co_return goes_on;
+  }
+
+  [[nodiscard]] async::Task<void> discard_body() {
+    async::ByteSource& source = *body_;
+    while (true) {
+      const Result<Bytes> piece = co_await source.next();
+      if (!piece.ok() || piece->empty()) co_return;
+    }
+  }
+
+  // Waits until the client hangs up or the workload ends, and then fails.
+  [[nodiscard]] async::Task<Status> stay_silent() {
+    trial_->begin_stall();
+    bool client_waits = true;
+    while (client_waits && !trial_->is_paused()) {
+      client_waits = co_await faults::hold(exchange_, kSilenceStep, true);
+    }
+    trial_->end_stall();
+    co_return Error(Code::kClosed, "a fault test stalled the request until it was given up");
+  }
+
+  // False if the response has no body to stall in.
+  [[nodiscard]] bool stall_in_body(Response& response) {
+    const uint64_t length = response.stream ? response.length.value_or(2) : response.body.size();
+    if (exchange_.responded() || response.head.status >= 300 || length < 2) return false;
+    faults::shape_response(response, exchange_).interrupt_at(length / 2, [this] {
+      return stay_silent();
+    });
+    return true;
   }
 
   void use_rule(faults::Effect effect, const faults::NamedError& error) {
@@ -202,14 +214,19 @@ class TrialPlan final : public gateway::FaultPlan {
     const bool landed = buffered_ && held_ && trial_->held_turn() == Turn::kGo;
     line_.status = exchange_.responded() && !landed && !within_ ? 0 : response.head.status;
     line_.error = summary.error;
-    if (!fault_) {
+    const bool succeeded = line_.status != 0 && line_.status < 400;
+    if (succeeded && line_.writes && summary.api->has_buckets) {
+      trial_->note_change(line_, line_.resource, traits_.kind == gateway::OperationKind::kDelete);
+    }
+    if (!chosen_) {
+      const http::RequestHead& head = request_->head;
       line_.fits =
           fitting_faults({.api = *summary.api,
                           .operation = traits_,
                           .conditional = !line_.condition.empty(),
                           .in_batch = within_,
-                          .request_bytes = request_->head.content_length.value_or(0),
-                          .succeeded = line_.status != 0 && line_.status < 400,
+                          .request_bytes = head.content_length.value_or(head.chunked ? 1 : 0),
+                          .succeeded = succeeded,
                           .response_bytes = response.stream ? response.length.value_or(UINT64_MAX)
                                                             : response.body.size(),
                           .page_entries = page_entries_});
@@ -222,7 +239,7 @@ class TrialPlan final : public gateway::FaultPlan {
   }
 
   const std::shared_ptr<Trial> trial_;
-  const std::optional<FaultKind> fault_;
+  std::optional<FaultKind> fault_;  // the trial's first, unless this request gets its second
   faults::Emulator& emulator_;
   http::Exchange& exchange_;
   const bool within_;

@@ -6,13 +6,14 @@
 #include <memory>
 #include <string>
 
+#include "common/net/http/on_socket.h"
 #include "common/net/http/request_body.h"
 #include "common/net/http/server.h"
 #include "common/net/http/shard.h"
 
 namespace strata::http {
 
-class RequestExchange final : public Exchange {
+class RequestExchange final : public Exchange, public OnSocket {
  public:
   // Everything outlives the exchange. `scratch` holds the response's head while it is sent.
   RequestExchange(Shard& shard, Channel& channel, const RequestHead& head,
@@ -33,6 +34,7 @@ class RequestExchange final : public Exchange {
   void interrupt() noexcept override;
   void reset() noexcept override;
   void disconnect() noexcept override;
+  [[nodiscard]] int descriptor() const noexcept override { return channel_.socket.fd(); }
   [[nodiscard]] bool responded() const noexcept override { return responded_; }
   [[nodiscard]] Summary& summary() noexcept override { return summary_; }
 

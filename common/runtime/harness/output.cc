@@ -40,6 +40,14 @@ void Progress::show(std::string_view line) {
   }
 }
 
+void Progress::announce(std::string_view line) {
+  if (isatty(STDERR_FILENO) != 0) {
+    show(line);
+  } else {
+    output_.note(line);
+  }
+}
+
 void Progress::end() {
   if (std::exchange(line_open_, false)) output_.end_progress();
 }

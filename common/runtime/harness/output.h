@@ -24,6 +24,8 @@ class Progress {
   // The output outlives this.
   explicit Progress(const Output& output) : output_(output) {}
   void show(std::string_view line);
+  // For a line that explains a long wait: a log gets it in any case.
+  void announce(std::string_view line);
   // Call it before anything else is printed.
   void end();
 

@@ -109,6 +109,16 @@ Status CommandGroup::start(UserCommand command) {
   return {};
 }
 
+Result<bool> CommandGroup::is_overdue(Shell& shell) {
+  const SteadyTime now = std::chrono::steady_clock::now();
+  if (shell.result || !shell.deadline.passed(now)) return false;
+  if (!shell.command.revise_timeout) return true;
+  TRY_ASSIGN(const std::chrono::milliseconds timeout, shell.command.revise_timeout());
+  shell.deadline = Deadline::at(shell.deadline.when() + timeout - shell.command.timeout);
+  shell.command.timeout = timeout;
+  return shell.deadline.passed(now);
+}
+
 Status CommandGroup::wait_briefly() {
   TRY(check_interrupt());
   std::vector<pollfd> awaited;
@@ -129,7 +139,8 @@ Status CommandGroup::wait_briefly() {
     }
   }
   for (Shell& shell : shells_) {
-    if (shell.result || !shell.deadline.passed(std::chrono::steady_clock::now())) continue;
+    TRY_ASSIGN(const bool overdue, is_overdue(shell));
+    if (!overdue) continue;
     kill(-shell.process, SIGKILL);
     shell.result = result_of_timeout(shell.command);
   }

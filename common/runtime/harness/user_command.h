@@ -25,6 +25,8 @@ struct UserCommand {
   // Polled while the command runs, and at once when `wake` is readable. An error ends the command.
   std::function<Status()> watch = [] { return Status(); };
   int wake = -1;
+  // A CommandGroup asks this whenever the time is up. It returns the timeout that holds now.
+  std::function<Result<std::chrono::milliseconds>()> revise_timeout{};
 };
 
 struct CommandResult {
@@ -62,6 +64,8 @@ class CommandGroup {
     Deadline deadline;
     std::optional<CommandResult> result;
   };
+
+  [[nodiscard]] static Result<bool> is_overdue(Shell& shell);
 
   std::vector<Shell> shells_;
 };

@@ -7,7 +7,7 @@ import threading
 import time
 import traceback
 import unittest
-from collections.abc import Iterator
+from collections.abc import Callable, Iterator
 from typing import Any, Optional
 
 import pytest
@@ -27,15 +27,20 @@ class _Hung(BaseException):
 
 
 @contextlib.contextmanager
-def _time_limit(seconds: float) -> Iterator[None]:
-    """There is none if somebody else uses the alarm signal."""
+def _time_limit(seconds: float, extra_seconds: Callable[[], float]) -> Iterator[None]:
+    """There is none if somebody else uses the alarm signal. `extra_seconds` is asked whenever the time is up."""
     is_main = threading.current_thread() is threading.main_thread()
     if not is_main or signal.getsignal(signal.SIGALRM) != signal.SIG_DFL:
         yield
         return
+    began = time.monotonic()
 
     def expire(*_: object) -> None:
-        raise _Hung(f"still running after {seconds:g} s")
+        limit = seconds + extra_seconds()
+        left = began + limit - time.monotonic()
+        if left <= 0:
+            raise _Hung(f"still running after {limit:g} s")
+        signal.setitimer(signal.ITIMER_REAL, left)
 
     signal.signal(signal.SIGALRM, expire)
     signal.setitimer(signal.ITIMER_REAL, seconds)
@@ -149,7 +154,8 @@ class Run:
         self._call("POST", "trial/pause", {"paused": False})
         began = time.monotonic()
         try:
-            with _time_limit(self._request["timeout_ms"] / 1000):
+            with _time_limit(self._request["timeout_ms"] / 1000,
+                             lambda: self._call("POST", "trial/overtime")["total_ms"] / 1000):
                 yield
         finally:
             self._result["workload_ms"] = round((time.monotonic() - began) * 1000)

@@ -29,6 +29,8 @@ std::string report_junit(const Report& report, std::string_view error) {
     open_junit_case(xml, one.fault.name, one.seconds);
     if (one.outcome == Outcome::kFailed) {
       xml.open("failure").attribute("message", one.why).text(failure_text(report, one)).close();
+    } else if (one.outcome == Outcome::kUnpreventable) {
+      xml.open("system-out").text(failure_text(report, one)).close();
     } else if (one.outcome == Outcome::kNotTried) {
       xml.open("skipped").attribute("message", "not tried: " + one.why).close();
     } else if (one.outcome == Outcome::kNotReached) {

@@ -198,8 +198,11 @@ class Planner {
     if (any_selects(selection_.skip, fault)) return "skipped";
     if (!selection_.only.empty()) {
       if (!any_selects(selection_.only, fault)) return kNotSelected;
-    } else if (fault.trial.copy != 0 && fault.kind != FaultKind::kInterleave) {
+    } else if (fault.trial.copy != 0 && fault.kind != FaultKind::kInterleave &&
+               !leaves_halfway(fault.kind)) {
       return "other than interleave (--only '*' adds them)";
+    } else if (fault.kind == FaultKind::kConflict) {
+      return "conflicts, which need another writer (--only conflict tries them)";
     } else if (fault.kind == FaultKind::kCorrupt) {
       return "wrong bits (--only corrupt tries them)";
     }

@@ -21,7 +21,9 @@ struct FaultJson {
   Outcome outcome = Outcome::kNotTried;
   std::string why;
   double seconds = 0;
-  JSON_FIELDS(FaultJson, name, kind, request, outcome, omit_empty(why), seconds)
+  bool outlasted = false;
+  JSON_FIELDS(FaultJson, name, kind, request, outcome, omit_empty(why), seconds,
+              omit_empty(outlasted))
 };
 
 struct FailureJson {
@@ -119,6 +121,39 @@ std::map<std::string, uint64_t> not_tried_by_reason(const Report& report) {
   return reasons;
 }
 
+// "PutObject shop/ann was denied", and what a second fault did.
+std::string what_happened(const FaultOutcome& failed) {
+  const std::vector<TraceLine>& lines = failed.run.trace.lines;
+  const auto hit = std::ranges::find_if(lines, [](const auto& line) { return !line.note.empty(); });
+  std::string text =
+      fmt::format("{} {}", hit == lines.end() ? failed.fault.request : describe_request(*hit),
+                  traits_of(failed.fault.kind).happened);
+  const auto second = std::ranges::find_if(lines, &TraceLine::second);
+  if (const std::optional<SecondFault>& then = failed.fault.trial.then;
+      then && second != lines.end()) {
+    text += fmt::format("; then {} {}", then->at_retry ? "its retry" : describe_request(*second),
+                        traits_of(then->kind).happened);
+  }
+  return escape_text(text);
+}
+
+// How far a failure can be trusted.
+std::string caveats_text(const FaultOutcome& failed) {
+  std::string out;
+  if (failed.run.trace.late.undid_delete) {
+    out +=
+        "No client can prevent this for a new key: once it is deleted, a late write looks like a "
+        "first one.\n";
+  }
+  if (failed.outcome == Outcome::kUnpreventable) {
+    out += "So it counts as a failure only with --only late-write.\n";
+  }
+  if (!failed.repeated.value_or(true)) {
+    out += "A second run with this fault did not fail: it is not stable.\n";
+  }
+  return out;
+}
+
 // What a pass does not cover.
 std::string limits_text(const Report& report) {
   std::string out;
@@ -126,9 +161,20 @@ std::string limits_text(const Report& report) {
   std::vector<std::string_view> not_reached;
   for (const FaultOutcome& one : report.faults) {
     if (one.outcome == Outcome::kNotReached) not_reached.emplace_back(one.fault.name);
-    if (one.outcome == Outcome::kGaveUp && traits_of(one.fault.kind).excuse != Excuse::kFull) {
+    if (one.outlasted) {
+      out += fmt::format(
+          "Not tried: giving up after {}: the client still retried when that fault ended (--outage "
+          "sets its length)\n",
+          one.fault.name);
+    }
+    if (one.outcome == Outcome::kGaveUp && !one.fault.trial.then &&
+        traits_of(one.fault.kind).excuse != Excuse::kFull) {
       ++retryable;
     }
+  }
+  if (const size_t count = report.count(Outcome::kUnpreventable); count > 0) {
+    out += fmt::format("Unpreventable: {} brought a deleted key back.\n",
+                       counted(count, "late write"));
   }
   if (retryable > 0) {
     out += fmt::format("The {} gave up after {} that a retry would overcome; {} forbids that.\n",
@@ -169,18 +215,12 @@ std::string counted(uint64_t count, std::string_view noun) {
 }
 
 std::string failure_text(const Report& report, const FaultOutcome& failed) {
-  const std::vector<TraceLine>& lines = failed.run.trace.lines;
-  const auto hit = std::ranges::find_if(lines, [](const auto& line) { return !line.note.empty(); });
   return fmt::format(
-      "FAILED: {} {}\n{}{}{}{}To run only this fault:\n  {}\n",
-      escape_text(hit == lines.end() ? failed.fault.request : describe_request(*hit)),
-      traits_of(failed.fault.kind).happened,
+      "{}: {}\n{}{}{}{}To run only this fault:\n  {}\n",
+      failed.outcome == Outcome::kUnpreventable ? "UNPREVENTABLE" : "FAILED", what_happened(failed),
       trace_text(failed.run.trace, failed.fault.trial.copy != 0), commands_text(report, failed),
       failed.run.checker.failure.empty() ? fmt::format("That fails: {}.\n", failed.why) : "",
-      failed.repeated.value_or(true)
-          ? ""
-          : "A second run with this fault did not fail: it is not stable.\n",
-      again_command(report, failed));
+      caveats_text(failed), again_command(report, failed));
 }
 
 std::string report_text(const Report& report) {
@@ -188,6 +228,10 @@ std::string report_text(const Report& report) {
   for (const FaultOutcome& one : report.faults) {
     if (one.outcome == Outcome::kFailed) out += failure_text(report, one) + "\n";
   }
+  // They are all alike, so one is shown.
+  const auto example =
+      std::ranges::find(report.faults, Outcome::kUnpreventable, &FaultOutcome::outcome);
+  if (example != report.faults.end()) out += failure_text(report, *example) + "\n";
   const size_t failures = report.count(Outcome::kFailed);
   out += failures == 0 ? "Passed: " : fmt::format("Failed: {} of ", failures);
   return out + fmt::format("{} at {}.\n{}", counted(report.tried(), "fault"),
@@ -205,7 +249,7 @@ std::string report_json(const Report& report) {
   for (const FaultOutcome& one : report.faults) {
     const PlannedFault& fault = one.fault;
     out.faults.push_back(
-        {fault.name, fault.kind, fault.request, one.outcome, one.why, one.seconds});
+        {fault.name, fault.kind, fault.request, one.outcome, one.why, one.seconds, one.outlasted});
     if (one.outcome != Outcome::kFailed) continue;
     out.failures.push_back({out.faults.back(), one.run.workload, one.run.checker, one.run.last_mark,
                             one.run.trace.lines, one.repeated, again_command(report, one)});

@@ -11,8 +11,9 @@
 namespace strata::fault_test {
 
 // kGaveUp: the workload failed, and the checker passed.
-enum class Outcome : uint8_t { kNotTried, kNotReached, kPassed, kGaveUp, kFailed };
-JSON_NAMES(Outcome, "not_tried", "not_reached", "passed", "gave_up", "failed")
+// kUnpreventable: the result is wrong, but no client could have prevented that.
+enum class Outcome : uint8_t { kNotTried, kNotReached, kPassed, kGaveUp, kFailed, kUnpreventable };
+JSON_NAMES(Outcome, "not_tried", "not_reached", "passed", "gave_up", "failed", "unpreventable")
 
 struct FaultOutcome {
   PlannedFault fault;
@@ -21,10 +22,11 @@ struct FaultOutcome {
   double seconds = 0;
   RunResult run{};                 // of a failure
   std::optional<bool> repeated{};  // whether a second run failed too, if one has ended
+  bool outlasted = false;          // as in Trace
 };
 
 struct Report {
-  std::vector<FaultOutcome> faults;  // in the order of the plan
+  std::vector<FaultOutcome> faults;  // in the order of the agenda
   std::map<std::string, uint64_t> left_out;
   uint64_t requests = 0;
   uint64_t unrecorded = 0;
@@ -42,7 +44,7 @@ struct Report {
 [[nodiscard]] std::string report_json(const Report& report);
 // error: why the test could not be finished, if so.
 [[nodiscard]] std::string report_junit(const Report& report, std::string_view error);
-// The paragraph about one failure.
+// The paragraph about one failure, also an unpreventable one.
 [[nodiscard]] std::string failure_text(const Report& report, const FaultOutcome& failed);
 // "1 fault", "2 faults".
 [[nodiscard]] std::string counted(uint64_t count, std::string_view noun);

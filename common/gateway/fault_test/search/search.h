@@ -8,7 +8,7 @@
 #include <optional>
 #include <set>
 
-#include "common/gateway/fault_test/search/report.h"
+#include "common/gateway/fault_test/search/agenda.h"
 
 namespace strata::fault_test {
 
@@ -22,18 +22,20 @@ struct SearchSettings {
   bool is_pytest = false;
   uint64_t faults_max = UINT64_MAX;
   std::optional<std::chrono::milliseconds> timeout{};  // none: from the runs without a fault
-  std::chrono::milliseconds outage{};
-  std::string again{};  // see Report
+  std::optional<std::chrono::milliseconds> outage{};   // none: until the client gives up
+  std::string again{};                                 // see Report
 };
 
 class Search {
  public:
   struct Run {
-    std::optional<size_t> fault;  // its index in the plan
+    std::optional<size_t> fault;  // its index in the agenda
     RunRequest request;
   };
 
   explicit Search(SearchSettings settings);
+  Search(const Search&) = delete;
+  Search& operator=(const Search&) = delete;
 
   // Nothing if the search is done, or waits for results.
   [[nodiscard]] std::optional<Run> next();
@@ -44,6 +46,8 @@ class Search {
   // Runs that are still going on are of no interest then.
   [[nodiscard]] bool is_done() const;
   [[nodiscard]] std::string progress() const;
+  // What a run that takes long is waiting for; empty if its fault is not the reason.
+  [[nodiscard]] static std::string awaited_by(const Run& run);
 
   [[nodiscard]] Report report() const;
   // Fails if the search has given no fault, although it was meant to.
@@ -53,6 +57,10 @@ class Search {
   [[nodiscard]] Run run_of(std::optional<size_t> fault) const;
   [[nodiscard]] Status record_baseline(RunResult result);
   [[nodiscard]] Status adopt_plan();
+  [[nodiscard]] Status record_fault(size_t index, RunResult result, double seconds);
+  // Sets the outcome by `run` and `why`.
+  void conclude(FaultOutcome& one) const;
+  void repeat_failures();
   // Empty if the run has passed.
   [[nodiscard]] std::string why_failed(const RunResult& result, const PlannedFault& fault) const;
   [[nodiscard]] Error failed_without_fault(const RunResult& result, std::string_view when) const;
@@ -62,17 +70,14 @@ class Search {
   std::vector<Baseline> baselines_;
   size_t baselines_begun_ = 0;
   size_t baselines_done_ = 0;
-  uint64_t workload_ms_ = 0;  // the longest without a fault
-  uint64_t run_ms_ = 0;       // the same, with setup and checker
-  Report report_;
-  size_t next_fault_ = 0;
-  uint64_t begun_ = 0;
-  std::set<size_t> running_;
+  uint64_t workload_ms_ = 0;      // the longest without a fault
+  uint64_t run_ms_ = 0;           // the same, with setup and checker
+  Report report_;                 // without the faults
+  std::optional<Agenda> agenda_;  // after the runs without a fault
+  std::set<size_t> adjusted_;     // faults whose trial was changed after a run
   std::set<size_t> to_repeat_;
   std::set<size_t> repeating_;
-  size_t end_ = SIZE_MAX;             // faults from this index on are of no interest
-  std::string stopped_;               // why
-  std::set<std::string> outlasting_;  // operations whose client retried beyond an outage
+  std::string stopped_;  // why
 };
 
 }  // namespace strata::fault_test
