@@ -48,7 +48,7 @@ class LastingFaults(FaultTestCase):
     def test_only_one_burst_takes_the_body(self):
         for api in ("s3", "gcs", "azure"):
             with self.subTest(api):
-                run = WRITES[api] + " -H Expect:100-continue --expect100-timeout 60 -o /dev/null -w '%{size_upload}'"
+                run = f"{WRITES[api]} -H Expect:100-continue --expect100-timeout 60 {STATUS} -w '%{{size_upload}}'"
                 self.assertEqual(self.outputs("burst-after-body", run) + self.outputs("burst", run), ["1", "0"])
 
     def test_a_patient_client_has_to_give_up(self):

@@ -54,7 +54,7 @@ std::string identity_of(const gateway::Request& request) {
       fmt::format("{} {} {} {} {} ", request.summary.operation, request.summary.resource,
                   head.headers.get("range"), head.headers.get("x-ms-range"), head.path);
   for (const std::string_view pair : split(head.query, '&')) {
-    if (has_word(kParametersOfOneTry, pair.substr(0, pair.find('=')))) continue;
+    if (pair.empty() || has_word(kParametersOfOneTry, pair.substr(0, pair.find('=')))) continue;
     identity.append(pair).append("&");
   }
   return identity;

@@ -164,7 +164,7 @@ std::string limits_text(const Report& report) {
     if (one.outlasted) {
       out += fmt::format(
           "Not tried: giving up after {}: the client still retried when that fault ended (--outage "
-          "sets its length)\n",
+          "sets its length, up to 50 tries)\n",
           one.fault.name);
     }
     if (one.outcome == Outcome::kGaveUp && !one.fault.trial.then &&
