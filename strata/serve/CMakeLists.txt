@@ -11,5 +11,5 @@ strata_library(strata_serve DEPS objstore_store strata_move blockdev_api_ec2 blo
   objstore_object_bucket_config_cache objstore_store_local_scrub common_gateway common_gateway_cost
   common_gateway_faults blockdev_export_registry objstore_api_shared strata_version objstore_services_notifications
   objstore_api_s3_request common_net_http_client CLI11::CLI11 blockdev_export_host nlohmann_json::nlohmann_json
-  objstore_api_kms blockdev_export_qemu
+  objstore_api_kms objstore_services_queues blockdev_export_qemu
   objstore_api_minio_admin common_gateway_fault_test common_auth_sigv4 common_net_http fmt::fmt)

@@ -16,6 +16,7 @@
 #include "objstore/object/stored_sizes.h"
 #include "objstore/services/events/hub.h"
 #include "strata/routes/testing.h"
+#include "strata/serve/contents_route.h"
 #include "strata/snapshot_backend/snapshot_bucket.h"
 
 namespace strata::app {
@@ -122,6 +123,7 @@ Status add_testing_routes(gateway::Router& router, Runtime& runtime, Services& s
                           const TestingMark& testing) {
   gateway::add_openapi_route(router);
   faults::add_emulation_routes(router, runtime.emulator);
+  add_contents_route(router, runtime, services);
   services.journal.watch(runtime.loops->all());
   gateway::add_journal_routes(router, services.journal, *runtime.pool, runtime.draining);
   router.add(routes::kGetClock, [&] { return clock_time(services.objects->clock()); });

@@ -1,2 +1,2 @@
 strata_library(common_gateway_fault_test DEPS common_gateway_faults common_gateway common_net_http common_auth_access
-  common_runtime_async common_base_codec common_base fmt::fmt)
+  common_runtime_async common_base_codec common_base_digest common_base fmt::fmt)

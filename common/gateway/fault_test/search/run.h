@@ -5,6 +5,7 @@
 #include <optional>
 #include <string>
 
+#include "common/gateway/fault_test/contents.h"
 #include "common/gateway/fault_test/messages.h"
 
 namespace strata::fault_test {
@@ -30,7 +31,14 @@ struct RunResult {
   CommandEnd checker{};
   std::optional<std::string> last_mark{};
   uint64_t workload_ms = 0;
-  JSON_FIELDS(RunResult, error, trace, workload, checker, last_mark, workload_ms)
+  // A runner that wants its runs compared gives the responses of kGetContents after the setup and
+  // after the trial. It may add files and output.
+  std::optional<Contents> before{};
+  std::optional<Contents> after{};
+  std::vector<uint64_t> failed_copies{};
+  std::vector<std::string> differences{};  // set by Comparison; with any, the run has failed
+  JSON_FIELDS(RunResult, error, trace, workload, checker, last_mark, workload_ms, before, after,
+              failed_copies)
 };
 
 }  // namespace strata::fault_test
