@@ -7,6 +7,7 @@
 #include "strata/base/commands.h"
 #include "strata/base/control_client.h"
 #include "strata/base/terminal.h"
+#include "strata/exec/command_words.h"
 #include "strata/exec/foreground_command.h"
 #include "strata/exec/own_network.h"
 #include "strata/exec/temporary_server.h"
@@ -64,20 +65,10 @@ void add_exec_command(CLI::App& program, CommandAction& chosen) {
   command->add_flag("--isolate", arguments->isolated, kIsolateHelp);
   add_serve_options(*command, arguments);
   command->remove_option(command->get_option("--ready-fd"));
-  // The arguments stay unparsed: in a list, CLI11 would take a word such as [a,b] apart.
-  const CLI::Option* name =
-      command->add_option("COMMAND")->description("After --, the program and its arguments");
-  command->prefix_command();
-  command->callback([&chosen, arguments, command, name] {
-    std::vector<std::string> words = command->remaining();
-    // Older releases of CLI11 give the first word after -- to COMMAND, newer ones leave it here.
-    const bool has_dashes = !words.empty() && words.front() == "--";
-    if (has_dashes) words.erase(words.begin());
-    words.insert(words.begin(), name->results().begin(), name->results().end());
+  accept_command_words(*command);
+  command->callback([&chosen, arguments, command] {
+    const std::vector<std::string> words = command_words(*command, "npm test");
     if (words.empty()) throw CLI::RequiredError("COMMAND");
-    if (!has_dashes) {
-      throw CLI::ValidationError("write the command after --, as in: strata exec -- npm test");
-    }
     chosen = [arguments, words] { return run_with_server(*arguments, words); };
   });
 }

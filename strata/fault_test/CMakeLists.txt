@@ -1,2 +1,2 @@
 strata_library(strata_fault_test DEPS strata_exec strata_serve strata_base common_gateway_fault_test_search
-  common_auth_access common_runtime_harness common_base_codec common_base CLI11::CLI11 fmt::fmt)
+  common_gateway_fault_test common_auth_access common_runtime_harness common_base_codec common_base CLI11::CLI11 fmt::fmt)

@@ -3,6 +3,8 @@
 
 #include <poll.h>
 
+#include <algorithm>
+
 #include "common/runtime/harness/worker.h"
 
 namespace strata::app {
@@ -13,27 +15,44 @@ constexpr int kCoordinatorPollMs = 50;
 struct RunInFlight {
   fault_test::Search::Run run;
   SteadyTime began;
+  // Its result waits here while the runner makes the runs that must confirm a difference.
+  std::optional<fault_test::RunResult> result{};
+  std::chrono::duration<double> took{};
+  std::vector<fault_test::RunRequest> confirming{};  // the last is running
 };
 
-Status collect_result(fault_test::Search& search, RunnerLink& runner,
-                      std::optional<RunInFlight>& in_flight) {
+Status collect_result(fault_test::Search& search, fault_test::Comparison& comparison,
+                      RunnerLink& runner, std::optional<RunInFlight>& in_flight) {
   if (!in_flight) return {};
   TRY_ASSIGN(const std::optional<std::string> line, runner.receive());
   if (!line) return {};
   TRY_ASSIGN(auto result, codec::decode_json<fault_test::RunResult>(*line, codec::kOwnJson));
-  const std::chrono::duration<double> took = std::chrono::steady_clock::now() - in_flight->began;
-  const fault_test::Search::Run run = std::move(in_flight->run);
+  RunInFlight& one = *in_flight;
+  if (one.result) {
+    if (!result.error.empty()) return Error(Code::kIo, std::move(result.error));
+    comparison.add_confirming_run(one.confirming.back(), result);
+    one.confirming.pop_back();
+    if (one.confirming.empty()) comparison.confirm(one.run.request, *one.result);
+  } else {
+    one.took = std::chrono::steady_clock::now() - one.began;
+    one.confirming = comparison.review(one.run.request, result);
+    one.result = std::move(result);
+  }
+  if (!one.confirming.empty()) return runner.send(codec::encode_json(one.confirming.back()));
+  Status recorded = search.record(one.run, std::move(*one.result), one.took.count());
   in_flight.reset();
-  return search.record(run, std::move(result), took.count());
+  return recorded;
 }
 
 }  // namespace
 
-Status coordinate_runs(fault_test::Search& search, std::vector<RunnerLink>& runners,
-                       Deadline budget, harness::Progress& progress) {
+Status coordinate_runs(fault_test::Search& search, fault_test::Comparison& comparison,
+                       std::vector<RunnerLink>& runners, Deadline budget,
+                       harness::Progress& progress) {
   std::vector<std::optional<RunInFlight>> in_flight(runners.size());
   std::string shown;
-  while (!search.is_done()) {
+  const auto is_confirming = [](const auto& one) { return one && one->result; };
+  while (!search.is_done() || std::ranges::any_of(in_flight, is_confirming)) {
     std::vector<pollfd> awaited;
     for (size_t i = 0; i < runners.size(); ++i) {
       if (!in_flight[i]) {
@@ -48,7 +67,7 @@ Status coordinate_runs(fault_test::Search& search, std::vector<RunnerLink>& runn
     if (!awaited.empty()) poll(awaited.data(), awaited.size(), kCoordinatorPollMs);
     TRY(harness::check_interrupt());
     for (size_t i = 0; i < runners.size(); ++i) {
-      TRY(collect_result(search, runners[i], in_flight[i]));
+      TRY(collect_result(search, comparison, runners[i], in_flight[i]));
     }
     if (budget.passed(std::chrono::steady_clock::now())) search.stop("beyond --time");
   }

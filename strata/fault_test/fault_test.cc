@@ -2,6 +2,7 @@
 #include "strata/fault_test/fault_test.h"
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 #include <sys/socket.h>
 #include <sys/wait.h>
 
@@ -11,6 +12,7 @@
 #include <fstream>
 #include <list>
 
+#include "common/base/escape.h"
 #include "common/runtime/harness/worker.h"
 #include "strata/base/terminal.h"
 #include "strata/exec/own_network.h"
@@ -43,6 +45,8 @@ class FaultTest {
     if (const Status entered = server.isolated ? enter_own_network() : Status(); !entered.ok()) {
       return finish(entered);
     }
+    const Result<FolderCopyPlan> plan = plan_copies();
+    if (!plan.ok()) return finish(plan.error());
     const Result<std::unique_ptr<TemporaryFolder>> folder = TemporaryFolder::create("");
     if (!folder.ok()) return finish(folder.error());
     // Not below the jobs, which kill their descendants.
@@ -53,11 +57,24 @@ class FaultTest {
     Status done;
     for (const TemporaryServer& one : servers) {
       const std::string own = fmt::format("{}/job{}", (*folder)->path(), jobs_.size() + 1);
-      if (done.ok()) done = start_job({arguments_, one.data(), own});
+      FolderCopy copy(*plan, own + "-copy");  // the job's process makes it
+      if (done.ok()) {
+        done = start_job({arguments_, one.data(), own, arguments_.words.empty() ? nullptr : &copy});
+      }
     }
     if (done.ok()) done = search();
     end_jobs();
     return finish(done);
+  }
+
+  [[nodiscard]] Result<FolderCopyPlan> plan_copies() const {
+    if (arguments_.words.empty()) return FolderCopyPlan();
+    TRY_ASSIGN(FolderCopyPlan plan, plan_folder_copy(arguments_.words));
+    if (!plan.too_large.empty()) {
+      print_note(fmt::format("Too large to copy, so the commands reach the real files: {:.500}",
+                             fmt::to_string(fmt::join(plan.too_large, ", "))));
+    }
+    return plan;
   }
 
   Status start_job(const JobContext& context) {
@@ -85,7 +102,7 @@ class FaultTest {
 
   Status search() {
     const Deadline budget = settings_.time ? Deadline::after(*settings_.time) : Deadline::never();
-    const Status done = coordinate_runs(search_, runners_, budget, progress_);
+    const Status done = coordinate_runs(search_, comparison_, runners_, budget, progress_);
     progress_.end();
     if (!done.ok()) search_.stop("the test ended early");
     TRY(done);
@@ -94,6 +111,12 @@ class FaultTest {
 
   ExitCode finish(Status done) {
     fault_test::Report report = search_.report();
+    report.comparison = comparison_.report();
+    report.runs += comparison_.confirming_runs();
+    report.only_status =
+        !arguments_.runner_fd && arguments_.check.empty() && !arguments_.compares();
+    if (!arguments_.words.empty()) report.again_end = " --";
+    for (const std::string& word : arguments_.words) report.again_end += " " + shell_word(word);
     report.seconds =
         std::chrono::duration<double>(std::chrono::steady_clock::now() - began_).count();
     if (!arguments_.junit.empty()) {
@@ -125,6 +148,7 @@ class FaultTest {
                                 print_error, print_progress, end_progress};
   harness::Progress progress_{output_};
   fault_test::Search search_;
+  fault_test::Comparison comparison_{{arguments_.ignore, arguments_.must_succeed}};
   std::vector<RunnerLink> runners_;
   std::vector<pid_t> jobs_;
 };

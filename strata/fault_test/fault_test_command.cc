@@ -8,6 +8,7 @@
 #include "strata/base/commands.h"
 #include "strata/base/short_help.h"
 #include "strata/base/value_checks.h"
+#include "strata/exec/command_words.h"
 #include "strata/exec/own_network.h"
 #include "strata/fault_test/fault_test.h"
 
@@ -15,9 +16,10 @@ namespace strata::app {
 namespace {
 
 constexpr const char* kFaultTestFooter =
-    "Each run begins with an empty server. The commands run in sh, in the current folder, with "
-    "the\n"
-    "variables of `strata env` and these:\n"
+    "Without --check, a run that exits with 0 must leave the objects, messages, files and output\n"
+    "of a run without faults, and one that gives up must do no damage.\n"
+    "Each run begins with an empty server. With -- COMMAND, all commands run in a copy of the\n"
+    "current folder; with --run, in the real one. They get the variables of `strata env` and:\n"
     "  FAULT_DIR        a folder for local files, empty before each setup\n"
     "  FAULT_MARKS      the workload writes a line to this file to set a mark; the checker reads "
     "them\n"
@@ -26,6 +28,7 @@ constexpr const char* kFaultTestFooter =
     "  FAULT_OUTPUT     for the checker: a file with the workload's output\n"
     "  FAULT_LAST_MARK  for the checker: the last mark, or empty\n"
     "Examples:\n"
+    "  strata fault-test --buckets shop -- python3 job.py\n"
     "  strata fault-test --buckets shop --setup ./seed.sh --run ./pay.py --check ./audit.py\n"
     "  strata fault-test --copies 2 --run ./pay.py --check ./audit.py --junit faults.xml\n"
     "More: docs/guides/fault-test.md";
@@ -44,8 +47,11 @@ void add_fault_test_options(CLI::App& command, FaultTestArguments& into) {
   };
   option("--setup", into.setup, "COMMAND",
          "Runs before each run of the workload; its requests get no fault");
-  option("--run", into.run, "COMMAND", "The workload");
+  option("--run", into.run, "COMMAND", "The workload as a line for sh, in place of -- COMMAND");
   option("--check", into.check, "COMMAND", "The checker; it exits with 0 if the result is right");
+  option("--ignore", into.ignore, "GLOB",
+         "Do not compare this BUCKET/KEY, file, queue or stdout; may be repeated")
+      ->allow_extra_args(false);
   flag("--must-succeed", into.must_succeed, "The workload may not give up after a single fault");
   option("--copies", into.copies, "N", "With 2, interleave two copies of the workload");
   option("--timeout", into.timeout, "TIME",
@@ -88,6 +94,7 @@ std::string command_for_one_fault(const CLI::App& command) {
   for (const CLI::Option* option : command.parse_order()) {
     const std::string name = option->get_name();
     if (has_word(kSearchOptions, name) || is_one_of(option, seen)) continue;
+    if (option->get_positional()) continue;
     seen.push_back(option);
     for (const std::string& value : option->results()) {
       if (option->get_expected_max() > 0) {
@@ -118,7 +125,9 @@ void add_fault_test_command(CLI::App& program, CommandAction& chosen) {
     if (!is_one_of(option, own)) may_be_empty += " " + option->get_name();
   }
   check_values(*command, may_be_empty);
+  accept_command_words(*command);
   command->callback([&chosen, command, arguments, server] {
+    arguments->words = command_words(*command, "python3 job.py");
     if (arguments->again.empty()) arguments->again = command_for_one_fault(*command);
     chosen = [arguments, server] { return run_fault_test(*arguments, *server); };
   });

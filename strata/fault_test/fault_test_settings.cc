@@ -56,17 +56,36 @@ Result<std::optional<std::chrono::milliseconds>> read_time_option(std::string_vi
   return std::optional(std::chrono::milliseconds(ms));
 }
 
+Status check_fault_test_commands(const FaultTestArguments& arguments) {
+  const auto refuse = [](std::string why) { return Error(Code::kInvalidArgument, std::move(why)); };
+  if (arguments.words.empty() && trim(arguments.run).empty()) {
+    return refuse("the program to test is missing, as in: strata fault-test -- python3 job.py");
+  }
+  if (!arguments.words.empty() && !arguments.run.empty()) {
+    return refuse("give the program either with --run or after --");
+  }
+  if (!arguments.check.empty() && trim(arguments.check).empty() && !arguments.must_succeed &&
+      !arguments.list) {
+    return refuse("--check is blank; leave it out to compare with a run without faults");
+  }
+  if (!arguments.ignore.empty() && !arguments.compares()) {
+    return refuse(
+        "--ignore has no effect: nothing is compared with --check, or with --run and "
+        "--must-succeed");
+  }
+  for (const std::string& glob : arguments.ignore) {
+    if (glob.size() > kFaultPatternBytesMax) {
+      return refuse(fmt::format("--ignore has at most {} bytes", kFaultPatternBytesMax));
+    }
+  }
+  return {};
+}
+
 }  // namespace
 
 Result<FaultTestSettings> parse_fault_test_settings(const FaultTestArguments& arguments) {
   const bool is_pytest = arguments.runner_fd.has_value();
-  if (!is_pytest && trim(arguments.run).empty()) {
-    return Error(Code::kInvalidArgument, "--run is missing: it is the program to test");
-  }
-  if (!is_pytest && trim(arguments.check).empty() && !arguments.must_succeed && !arguments.list) {
-    return Error(Code::kInvalidArgument,
-                 "--check is missing. If the workload checks its own result, give --must-succeed");
-  }
+  if (!is_pytest) TRY(check_fault_test_commands(arguments));
   FaultTestSettings out;
   fault_test::SearchSettings& search = out.search;
   TRY_ASSIGN(search.selection.only, read_fault_patterns("--only", arguments.only));

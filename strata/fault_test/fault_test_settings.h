@@ -13,6 +13,8 @@ struct FaultTestArguments {
   std::string setup;
   std::string run;
   std::string check;
+  std::vector<std::string> words;  // the command after --
+  std::vector<std::string> ignore;
   std::string copies = "1";
   std::vector<std::string> only;
   std::vector<std::string> skip;
@@ -29,6 +31,10 @@ struct FaultTestArguments {
   bool json = false;
   std::string again;             // the command that one fault's name is appended to
   std::optional<int> runner_fd;  // the pytest marker's socket
+
+  // Whether a job's runs are compared with those without a fault. With --run and --must-succeed,
+  // the workload is its own checker.
+  [[nodiscard]] bool compares() const { return check.empty() && (!words.empty() || !must_succeed); }
 };
 
 struct FaultTestSettings {

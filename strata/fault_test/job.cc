@@ -20,6 +20,7 @@
 #include "strata/base/client_environment.h"
 #include "strata/base/control_client.h"
 #include "strata/base/temporary_folder.h"
+#include "strata/fault_test/run_recorder.h"
 #include "strata/routes/testing.h"
 
 namespace strata::app {
@@ -44,6 +45,7 @@ class JobRun {
     TRY_ASSIGN(harness::MarkPipe pipe, harness::MarkPipe::create(path_of("marks")));
     pipe_ = &pipe;
     TRY(call(fault_test::kPauseTrial, {.paused = false}));
+    TRY(recorder_.record_start());
     const SteadyTime began = std::chrono::steady_clock::now();
     TRY(run_copies());
     const Duration took = std::chrono::steady_clock::now() - began;
@@ -52,6 +54,7 @@ class JobRun {
     TRY(take_marks());
     if (status_ == 0) TRY(pipe.check_complete());
     if (!marks_.empty()) result_.last_mark = marks_.back();
+    TRY(recorder_.record_end(first_ != 0, shown_copy_, result_));
     if (!result_.workload.timed_out && !context_.commands.check.empty()) TRY(check());
     return std::move(result_);
   }
@@ -85,6 +88,7 @@ class JobRun {
     for (const std::string& folder : {context_.folder, path_of("dir")}) {
       if (mkdir(folder.c_str(), S_IRWXU) != 0) return errno_error(errno, "making " + folder);
     }
+    if (context_.copy != nullptr) TRY(context_.copy->restore_and_enter());
     // An earlier run's `aws configure` must not count, and some clients warn of missing files.
     for (const char* const file : {"AWS_CONFIG_FILE", "AWS_SHARED_CREDENTIALS_FILE"}) {
       std::ofstream(environment_variable(file)).close();
@@ -113,7 +117,7 @@ class JobRun {
   Status start_next_copy() {
     const uint64_t copy = copy_of(started_);
     if (started_++ > 0) TRY(call(fault_test::kChangeCopy, {.copy = copy, .release = killed_}));
-    UserCommand workload = command(context_.commands.run, fmt::format("output{}", copy));
+    UserCommand workload = command(recorder_.workload(copy), fmt::format("output{}", copy));
     workload.environment.push_back(fmt::format("FAULT_COPY={}", copy));
     workload.watch = [this] { return take_marks(); };
     workload.wake = pipe_->descriptor();
@@ -165,6 +169,7 @@ class JobRun {
   void note_end(size_t command) {
     const CommandResult end = group_.result(command).value_or(CommandResult());
     statuses_.push_back(fmt::format("FAULT_STATUS_{}={}", copy_of(command), end.status));
+    if (end.status != 0) result_.failed_copies.push_back(copy_of(command));
     if (command > 0 && !end.timed_out && (status_ != 0 || end.status == 0)) return;
     status_ = end.status;
     shown_copy_ = copy_of(command);
@@ -197,6 +202,7 @@ class JobRun {
   std::vector<std::string> statuses_;  // as variables
   int status_ = 0;                     // of the copy that is shown
   uint64_t shown_copy_ = 1;
+  RunRecorder recorder_{context_};
   RunResult result_;
 };
 

@@ -4,6 +4,7 @@
 #include <string>
 
 #include "strata/fault_test/fault_test_settings.h"
+#include "strata/fault_test/folder_copy.h"
 #include "strata/fault_test/runner_link.h"
 
 namespace strata::app {
@@ -12,6 +13,8 @@ struct JobContext {
   const FaultTestArguments& commands;
   std::string data;    // of its server
   std::string folder;  // for its files; it need not exist
+  // Where the commands run, with `-- COMMAND`; null: in the real folder.
+  FolderCopy* copy = nullptr;
 };
 
 // Makes the runs that the link asks for, until an interrupt. Call it in a worker of its own

@@ -1,5 +1,5 @@
-// Lists buckets, objects, uploads, queues and messages below the APIs, so that no fault rule, policy
-// or journal sees it.
+// Lists buckets, objects, uploads, queues and messages below the APIs, so that no fault rule,
+// policy or journal sees it.
 #include "strata/serve/contents_route.h"
 
 #include <fmt/format.h>
@@ -12,7 +12,8 @@
 namespace strata::app {
 namespace {
 
-// The content of objects by ETag and size. Most runs store the same bytes, which are then read once.
+// The content of objects by ETag and size. Most runs store the same bytes, which are then read
+// once.
 struct ContentCache {
   Mutex mutex;
   std::map<std::string, fault_test::Item> items GUARDED_BY(mutex);

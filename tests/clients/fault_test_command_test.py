@@ -147,7 +147,6 @@ class WrongUse(FaultTestCase):
                         ["--junit", "no/folder.xml"], ["--like", "nobody"]):
             with self.subTest(options):
                 self.assertEqual(self.start(*options, run="touch ran", check="true").returncode, 2)
-        self.assertEqual(self.start(run="touch ran").returncode, 2)
         self.assertEqual(self.start(check="touch ran").returncode, 2)
         self.assertFalse((self.folder / "ran").exists())
 

@@ -77,6 +77,9 @@ def prepare(options):
 def type_all(terminal, steps):
     for step in steps:
         began = time.monotonic()
+        if step.file:
+            name, text = step.file
+            (HOME / "strata" / name).write_text(text)
         print("$", step.command, flush=True)
         if step.command.startswith("./dev serve"):
             # The reader waits for the server's first lines in its terminal.

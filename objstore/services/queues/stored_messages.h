@@ -11,7 +11,8 @@
 
 namespace strata::queues {
 
-// Gets an error in place of a message that cannot be decoded. An error that it returns ends the walk.
+// Gets an error in place of a message that cannot be decoded. An error that it returns ends the
+// walk.
 using StoredMessageVisitor = std::function<Status(const Result<Message>& message)>;
 
 // The oldest first. The store and the vault outlive the task.

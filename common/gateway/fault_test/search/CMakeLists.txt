@@ -1,2 +1,2 @@
 strata_library(common_gateway_fault_test_search DEPS common_gateway_fault_test common_auth_access
-  common_runtime_harness common_base_codec common_base fmt::fmt)
+  common_runtime_harness common_base_codec common_base_digest common_base fmt::fmt)

@@ -39,7 +39,9 @@ std::string report_junit(const Report& report, std::string_view error) {
   if (errors > 0) {
     open_junit_case(xml, "fault-test", 0);
     xml.open("error").attribute("message", error.substr(0, error.find('\n'))).text(error);
+    xml.close().close();
   }
+  if (report.comparison) xml.open("system-out").text(comparison_text(*report.comparison));
   return xml.finish() + "\n";
 }
 

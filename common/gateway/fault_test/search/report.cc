@@ -32,8 +32,9 @@ struct FailureJson {
   std::vector<TraceLine> trace;
   std::optional<bool> repeated;
   std::string command;
+  std::vector<std::string> differences;
   JSON_FIELDS(FailureJson, flat(fault), workload, checker, nullable(last_mark), trace,
-              nullable(repeated), command)
+              nullable(repeated), command, differences)
 };
 
 struct ReportJson {
@@ -47,12 +48,13 @@ struct ReportJson {
   std::optional<FailureJson> failure{};
   std::vector<FailureJson> failures{};
   std::string text{};
+  std::optional<ComparisonReport> comparison{};
   JSON_FIELDS(ReportJson, passed, requests, tried, runs, seconds, faults, not_tried,
-              nullable(failure), failures, text)
+              nullable(failure), failures, text, nullable(comparison))
 };
 
 std::string again_command(const Report& report, const FaultOutcome& failed) {
-  return fmt::format("{} {}", report.again, shell_word(failed.fault.name));
+  return fmt::format("{} {}{}", report.again, shell_word(failed.fault.name), report.again_end);
 }
 
 std::string response_text(const TraceLine& line) {
@@ -103,12 +105,13 @@ std::string command_text(std::string_view role, const CommandEnd& end) {
 std::string commands_text(const Report& report, const FaultOutcome& failed) {
   const RunResult& run = failed.run;
   if (report.is_pytest) {
-    return command_text("test", run.checker.failure.empty() ? run.workload : run.checker);
+    return command_text("test", run.checker.failure.empty() ? run.workload : run.checker) +
+           differences_text(run);
   }
   std::string out = command_text("workload", run.workload);
   if (run.last_mark) out += fmt::format("Last mark: {}\n", *run.last_mark);
   if (!run.checker.failure.empty()) out += command_text("checker", run.checker);
-  return out;
+  return out + differences_text(run);
 }
 
 std::map<std::string, uint64_t> not_tried_by_reason(const Report& report) {
@@ -150,6 +153,10 @@ std::string limits_text(const Report& report) {
   if (report.unrecorded > 0) {
     out += fmt::format("Not tried: the last {} of {}\n", report.unrecorded,
                        counted(report.requests, "request"));
+  }
+  if (report.comparison) out += comparison_text(*report.comparison);
+  if (report.only_status) {
+    out += "Nothing was compared: with --run and --must-succeed, only the exit status counts.\n";
   }
   return out;
 }
@@ -201,14 +208,16 @@ std::string report_json(const Report& report) {
                  .runs = report.runs,
                  .seconds = report.seconds,
                  .not_tried = not_tried_by_reason(report),
-                 .text = report_text(report)};
+                 .text = report_text(report),
+                 .comparison = report.comparison};
   for (const FaultOutcome& one : report.faults) {
     const PlannedFault& fault = one.fault;
     out.faults.push_back(
         {fault.name, fault.kind, fault.request, one.outcome, one.why, one.seconds});
     if (one.outcome != Outcome::kFailed) continue;
     out.failures.push_back({out.faults.back(), one.run.workload, one.run.checker, one.run.last_mark,
-                            one.run.trace.lines, one.repeated, again_command(report, one)});
+                            one.run.trace.lines, one.repeated, again_command(report, one),
+                            one.run.differences});
   }
   if (!out.passed) out.failure = out.failures.front();
   return codec::encode_json(out, 2) + "\n";

@@ -5,6 +5,7 @@
 #include <string>
 #include <vector>
 
+#include "common/gateway/fault_test/search/comparison_report.h"
 #include "common/gateway/fault_test/search/plan.h"
 #include "common/gateway/fault_test/search/run.h"
 
@@ -32,6 +33,10 @@ struct Report {
   double seconds = 0;
   bool is_pytest = false;
   std::string again;  // a command, to be followed by a fault's name
+  // What follows that name.
+  std::string again_end;
+  std::optional<ComparisonReport> comparison;
+  bool only_status = false;  // there was neither a checker nor a comparison
 
   [[nodiscard]] size_t count(Outcome outcome) const;
   // Faults that were given.

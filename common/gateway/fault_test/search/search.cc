@@ -132,6 +132,7 @@ std::string Search::why_failed(const RunResult& result, const PlannedFault& faul
     return fmt::format("the {} {}", settings_.is_pytest ? "test" : "checker",
                        result.checker.failure);
   }
+  if (!result.differences.empty()) return why_different(result);
   if (result.workload.failure.empty()) return {};
   const Excuse excuse = traits_of(fault.kind).excuse;
   if (excuse == Excuse::kFull) return {};

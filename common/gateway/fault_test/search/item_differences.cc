@@ -1,0 +1,172 @@
+// Compares one object, file or output with the same of the good runs.
+#include <fmt/format.h>
+
+#include <algorithm>
+
+#include "common/base/strings.h"
+#include "common/gateway/fault_test/search/differences.h"
+#include "common/gateway/fault_test/search/report.h"
+#include "common/gateway/fault_test/search/text_forms.h"
+
+namespace strata::fault_test {
+namespace {
+
+using GoodItems = std::vector<const Change*>;
+
+constexpr size_t kNoNumbersLevel = 2;  // of line_forms()
+constexpr size_t kContrastContextBytes = 30;
+// Of content that varies, only a loss of more than half counts, and of a few bytes only all.
+constexpr uint64_t kShrinkSlackBytes = 16;
+
+template <typename Get>
+bool all_agree(const GoodItems& good, const Get& get) {
+  const auto first = get(*good.front());
+  return std::ranges::all_of(good, [&](const Change* one) { return get(*one) == first; });
+}
+
+bool has_text(const Change* change) {
+  return !change->item.text.empty() || change->item.bytes == 0;
+}
+
+std::vector<Forms> line_forms(std::string_view text) {
+  std::vector<Forms> lines;
+  for (const std::string& line : shown_lines(text)) {
+    lines.push_back({masked(line, Mask::kTimings), masked(line, Mask::kGenerated),
+                     masked(line, Mask::kNumbers), ""});
+  }
+  return lines;
+}
+
+// Pairs the forms that `get` gives for each item.
+template <typename Get>
+Pairing pair_parts(const GoodItems& good, const std::vector<Forms>& run, const Get& get) {
+  std::vector<std::vector<Forms>> parts(good.size());
+  std::vector<const std::vector<Forms>*> pointers(good.size());
+  for (size_t i = 0; i < good.size(); ++i) {
+    parts[i] = get(good[i]->item.text);
+    pointers[i] = &parts[i];
+  }
+  return pair_up(pointers, run);
+}
+
+std::string lines_text(const std::vector<std::string_view>& lines) {
+  return excerpt(lines.front()) +
+         (lines.size() > 1 ? " and " + counted(lines.size() - 1, "more line") : "");
+}
+
+// In any order, since threads print as they finish.
+void add_line_differences(const GoodItems& good, const Item& item, Differences& out) {
+  const std::vector<Forms> lines = line_forms(item.text);
+  const std::vector<Forms> expected = line_forms(good.front()->item.text);
+  const Pairing pairing = pair_parts(good, lines, line_forms);
+  const std::string label = label_of(item);
+  std::vector<std::string_view> missing;
+  for (const Pairing::Expected& one : pairing.expected) {
+    const std::string& line = expected[one.index].front();
+    if (!one.found) missing.emplace_back(line);
+    if (one.level > 0) out.varying.insert("parts of " + label);
+    if (one.level < kNoNumbersLevel &&
+        std::ranges::any_of(expected[one.index][one.level], is_alphanumeric))
+      ++out.compared;
+  }
+  if (!missing.empty()) out.wrong.push_back(label + " lacks " + lines_text(missing));
+  if (std::ranges::any_of(pairing.unstable, [](const auto& left) { return !left.empty(); })) {
+    out.varying.insert("parts of " + label);
+    return;
+  }
+  if (pairing.extra.empty()) return;
+  std::vector<std::string_view> extra;
+  extra.reserve(pairing.extra.size());
+  for (const size_t index : pairing.extra) extra.emplace_back(lines[index].front());
+  // A warning may come with a stack trace, and with the lines of the step that is repeated.
+  if (missing.empty() && std::ranges::any_of(extra, mentions_trouble)) {
+    out.harmless.insert(label + " has more lines, about errors or retries");
+  } else {
+    out.wrong.push_back(label + " has " + lines_text(extra) + (missing.empty() ? " too" : ""));
+  }
+}
+
+// For content that varies: whether it is as the good runs have it, as far as they agree.
+bool resembles(const GoodItems& good, const Change& run, Differences& out) {
+  const auto outline = [](std::string_view text) {
+    return std::vector<Forms>{{std::string(text), masked(text, Mask::kGenerated)}};
+  };
+  if (std::ranges::all_of(good, has_text)) {
+    const Pairing pairing = pair_parts(good, outline(run.item.text), outline);
+    const std::string fixed = masked(good.front()->item.text, Mask::kGenerated);
+    const bool fits = has_text(&run) || good.front()->item.bytes < kItemTextBytesMax / 2;
+    if (!pairing.expected.empty() && fits && std::ranges::any_of(fixed, is_alphanumeric)) {
+      out.varying.insert("times and ids in " + label_of(run.item));
+      ++out.compared;
+      return pairing.expected.front().found;
+    }
+  }
+  out.varying.insert("the content of " + label_of(run.item));
+  const uint64_t enough = run.item.bytes == 0 ? 0 : 2 * run.item.bytes + kShrinkSlackBytes;
+  return std::ranges::any_of(good, [&](const Change* one) { return one->item.bytes <= enough; });
+}
+
+void add_content_differences(const GoodItems& good, const Change& run, Differences& out) {
+  const Change& first = *good.front();
+  const bool is_stable = all_agree(good, [](const Change& one) { return one.content; });
+  const bool is_copy =
+      !first.source.empty() && all_agree(good, [](const Change& one) { return one.source; });
+  bool is_right = is_stable && run.content == first.content;
+  if (is_copy) {
+    is_right = run.source == first.source || run.item.digest == first.item.digest;
+  } else if (!is_right && is_log(run.item) && has_text(&run) &&
+             std::ranges::all_of(good, has_text)) {
+    add_line_differences(good, run.item, out);
+    return;
+  } else if (!is_stable) {
+    is_right = resembles(good, run, out);
+  }
+  if ((is_copy || is_stable) && (first.item.bytes > 0 || !is_log(first.item))) ++out.compared;
+  if (is_right) return;
+  out.wrong.push_back(fmt::format("{} has {}{}", label_of(run.item),
+                                  content_contrast(run.item, first.item),
+                                  is_copy ? "; it should equal " + first.source : ""));
+}
+
+}  // namespace
+
+std::string content_contrast(const Item& item, const Item& good) {
+  if (item.text.empty() || good.text.empty()) {
+    if (item.bytes == good.bytes) return "other content of the same size";
+    return fmt::format("{}, not {}", counted(item.bytes, "byte"), good.bytes);
+  }
+  const auto equal =
+      static_cast<size_t>(std::ranges::mismatch(item.text, good.text).in1 - item.text.begin());
+  const auto show = [equal](const std::string& text) {
+    if (equal <= 2 * kContrastContextBytes) return excerpt(text);
+    return excerpt("..." + text.substr(equal - kContrastContextBytes));
+  };
+  return fmt::format("{}, not {}", show(item.text), show(good.text));
+}
+
+void add_item_differences(const std::vector<const Change*>& good, const Change& run,
+                          Differences& out) {
+  add_content_differences(good, run, out);
+  std::set<std::string> names;
+  for (const Change* const one : {good.front(), &run}) {
+    for (const auto& [name, value] : one->item.metadata) names.insert(name);
+  }
+  for (const std::string& name : names) {
+    const auto value = [&name](const Change& one) -> std::optional<std::string> {
+      const auto found = one.item.metadata.find(name);
+      if (found == one.item.metadata.end()) return std::nullopt;
+      return found->second;
+    };
+    const std::optional<std::string> expected = value(*good.front());
+    const std::optional<std::string> actual = value(run);
+    if (!all_agree(good, value)) {
+      out.varying.insert(fmt::format("{} of {}", name, label_of(run.item)));
+    } else if (actual != expected) {
+      out.wrong.push_back(fmt::format("{}: {} is {}, not {}", label_of(run.item), name,
+                                      actual ? excerpt(*actual) : "unset",
+                                      expected ? excerpt(*expected) : "unset"));
+    }
+  }
+}
+
+}  // namespace strata::fault_test

@@ -1,0 +1,29 @@
+// Forms of a text without the parts that differ between two good runs of a program.
+#pragma once
+
+#include <string>
+#include <string_view>
+#include <vector>
+
+namespace strata::fault_test {
+
+// The words that a * replaces. Each level includes those before it.
+enum class Mask : uint8_t {
+  // Durations, rates and counts of tries. Good runs may agree on them, and a retry changes them.
+  kTimings,
+  kGenerated,  // dates, ids and fractions; whole numbers of up to eight digits stay
+  kNumbers,    // every word with a digit
+};
+[[nodiscard]] std::string masked(std::string_view text, Mask mask);
+
+// The lines that a terminal would show in the end, without colours, padding, empty lines and
+// progress bars.
+[[nodiscard]] std::vector<std::string> shown_lines(std::string_view output);
+
+// Whether the line speaks of an error or a retry.
+[[nodiscard]] bool mentions_trouble(std::string_view line);
+
+// The beginning of the text on one line, in quotes.
+[[nodiscard]] std::string excerpt(std::string_view text);
+
+}  // namespace strata::fault_test

@@ -1,0 +1,23 @@
+// Chooses which parts of the current folder a job copies, and which it only links to.
+#pragma once
+
+#include <set>
+#include <string>
+#include <vector>
+
+#include "common/base/result.h"
+
+namespace strata::app {
+
+// Paths are relative to the folder.
+struct FolderCopyPlan {
+  std::string folder{};               // absolute, without symbolic links
+  std::set<std::string> too_large{};  // linked
+  std::set<std::string> linked{};     // those, and installed packages, mounts and the like
+};
+
+// What the command's arguments name is copied first, and then the rest, the smallest first.
+// kTooLarge if what they name does not fit: a fault might make the command destroy it.
+[[nodiscard]] Result<FolderCopyPlan> plan_folder_copy(const std::vector<std::string>& command);
+
+}  // namespace strata::app
