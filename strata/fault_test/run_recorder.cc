@@ -38,7 +38,7 @@ void add_file_item(fault_test::Contents& contents, const std::string& path,
 }
 
 std::string last_shown_lines(std::string_view output) {
-  const std::vector<std::string> lines = fault_test::shown_lines(output);
+  const std::vector<std::string> lines = fault_test::shown_output(output).lines;
   const size_t first = lines.size() - std::min(lines.size(), kStdoutLinesShownMax);
   std::string out = first > 0 ? "...\n" : "";
   for (size_t i = first; i < lines.size(); ++i) {

@@ -5,6 +5,7 @@
 #include <fmt/format.h>
 
 #include "common/gateway/fault_test/contents.h"
+#include "objstore/object/records/row_keys.h"
 #include "objstore/services/queues/catalog.h"
 #include "objstore/services/queues/stored_messages.h"
 #include "strata/snapshot_backend/snapshot_bucket.h"
@@ -155,6 +156,8 @@ class ContentsWalk {
   }
 
   Status add_upload(const std::string& bucket, const object::UploadInfo& upload) {
+    // Azure has no call that discards uncommitted blocks.
+    if (upload.upload_id == object::UploadId::of_blocks().to_text()) return {};
     Item item{.kind = Kind::kUpload, .name = fmt::format("{}/{}", bucket, upload.key)};
     for (uint32_t after = 0;;) {
       const auto page = loops_.run(server_.objects().list_parts(

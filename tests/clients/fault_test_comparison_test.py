@@ -117,6 +117,10 @@ class Output(ComparisonCase):
             else put a 1; echo oops >&2; echo WARNING: reset | tee $FAULT_DIR/job.log
                  printf '0 of 2\r[1/2] b\n50%% ==>\n[2/2] a\ndone in 2 s, 80 kB/s, 1 retries\n'; fi""")
 
+    def test_a_display_of_progress_may_repeat(self):
+        show = "show() { echo $1 MB, $1%, 3 MB/s; echo Files: $1; }; "
+        self.passes("reset", run=show + "put a 1 && show 70 || { show 0; show 0; put a 1; }; show 100")
+
     def test_ignore(self):
         run = "put a 1 || { put a 1; put tmp/x 1; echo hm; }"
         self.assertEqual(self.differences("reset", "--ignore", "stdout", run=run), ["object shop/tmp/x is extra"])

@@ -28,9 +28,11 @@ bool has_text(const Change* change) {
   return !change->item.text.empty() || change->item.bytes == 0;
 }
 
-std::vector<Forms> line_forms(std::string_view text) {
+std::vector<Forms> line_forms(std::string_view text, bool after_last_bar) {
+  const ShownOutput shown = shown_output(text);
   std::vector<Forms> lines;
-  for (const std::string& line : shown_lines(text)) {
+  for (size_t i = after_last_bar ? shown.last_bar.value_or(0) : 0; i < shown.lines.size(); ++i) {
+    const std::string& line = shown.lines[i];
     lines.push_back({masked(line, Mask::kTimings), masked(line, Mask::kGenerated),
                      masked(line, Mask::kNumbers), ""});
   }
@@ -56,10 +58,15 @@ std::string lines_text(const std::vector<std::string_view>& lines) {
 
 // In any order, since threads print as they finish.
 void add_line_differences(const GoodItems& good, const Item& item, Differences& out) {
-  const std::vector<Forms> lines = line_forms(item.text);
-  const std::vector<Forms> expected = line_forms(good.front()->item.text);
-  const Pairing pairing = pair_parts(good, lines, line_forms);
+  // A display of progress may have many lines, and prints them more often in a longer run.
+  const auto has_bar = [](const Item& one) { return shown_output(one.text).last_bar.has_value(); };
+  const bool shows_progress = std::ranges::all_of(good, has_bar, &Change::item);
+  const auto forms = [=](std::string_view text) { return line_forms(text, shows_progress); };
+  const std::vector<Forms> lines = forms(item.text);
+  const std::vector<Forms> expected = forms(good.front()->item.text);
+  const Pairing pairing = pair_parts(good, lines, forms);
   const std::string label = label_of(item);
+  if (shows_progress) out.varying.insert(label + " up to its last progress bar");
   std::vector<std::string_view> missing;
   for (const Pairing::Expected& one : pairing.expected) {
     const std::string& line = expected[one.index].front();
@@ -79,8 +86,8 @@ void add_line_differences(const GoodItems& good, const Item& item, Differences& 
   extra.reserve(pairing.extra.size());
   for (const size_t index : pairing.extra) extra.emplace_back(lines[index].front());
   // A warning may come with a stack trace, and with the lines of the step that is repeated.
-  if (missing.empty() && std::ranges::any_of(extra, mentions_trouble)) {
-    out.harmless.insert(label + " has more lines, about errors or retries");
+  if (missing.empty() && (has_bar(item) || std::ranges::any_of(extra, mentions_trouble))) {
+    out.harmless.insert(label + " has more lines, about errors, retries or progress");
   } else {
     out.wrong.push_back(label + " has " + lines_text(extra) + (missing.empty() ? " too" : ""));
   }
@@ -160,7 +167,7 @@ void add_item_differences(const std::vector<const Change*>& good, const Change& 
     const std::optional<std::string> expected = value(*good.front());
     const std::optional<std::string> actual = value(run);
     if (!all_agree(good, value)) {
-      out.varying.insert(fmt::format("{} of {}", name, label_of(run.item)));
+      out.varying.insert(fmt::format("{} of {}", name, run.shape));
     } else if (actual != expected) {
       out.wrong.push_back(fmt::format("{}: {} is {}, not {}", label_of(run.item), name,
                                       actual ? excerpt(*actual) : "unset",

@@ -86,9 +86,9 @@ std::string without_colours_and_padding(std::string_view line) {
 }
 
 bool is_progress_bar(std::string_view line) {
-  if (line.find_first_not_of(".#") == std::string_view::npos) return true;
   return line.find('%') != std::string_view::npos &&
-         contains_any_of(line, {"b/s", " eta ", "%|", "==", "##", "progress"});
+         (contains_any_of(line, {"b/s", " eta ", "%|", "==>", "===", "###"}) ||
+          ascii_lower(line).starts_with("progress"));
 }
 
 // "[2/9] a.txt" depends on which of several threads came first.
@@ -120,18 +120,22 @@ std::string masked(std::string_view text, Mask mask) {
   return out;
 }
 
-std::vector<std::string> shown_lines(std::string_view output) {
-  std::vector<std::string> lines;
+ShownOutput shown_output(std::string_view output) {
+  ShownOutput shown;
   while (!output.empty()) {
     const bool is_ended = output.find('\n') != std::string_view::npos;
     std::string_view raw = take_until(output, '\n');
     if (is_ended && raw.ends_with('\r')) raw.remove_suffix(1);
     std::string line = without_colours_and_padding(raw.substr(raw.rfind('\r') + 1));
-    if (is_progress_bar(line)) continue;
+    if (line.find_first_not_of(".#") == std::string::npos) continue;
+    if (is_progress_bar(line)) {
+      shown.last_bar = shown.lines.size();
+      continue;
+    }
     remove_step_counter(line);
-    lines.push_back(std::move(line));
+    shown.lines.push_back(std::move(line));
   }
-  return lines;
+  return shown;
 }
 
 bool mentions_trouble(std::string_view line) {

@@ -1,6 +1,8 @@
 // Forms of a text without the parts that differ between two good runs of a program.
 #pragma once
 
+#include <cstdint>
+#include <optional>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -16,9 +18,12 @@ enum class Mask : uint8_t {
 };
 [[nodiscard]] std::string masked(std::string_view text, Mask mask);
 
-// The lines that a terminal would show in the end, without colours, padding, empty lines and
-// progress bars.
-[[nodiscard]] std::vector<std::string> shown_lines(std::string_view output);
+// What a terminal would show in the end.
+struct ShownOutput {
+  std::vector<std::string> lines;  // without colours, padding, empty lines and progress bars
+  std::optional<size_t> last_bar;  // the number of lines before the last progress bar
+};
+[[nodiscard]] ShownOutput shown_output(std::string_view output);
 
 // Whether the line speaks of an error or a retry.
 [[nodiscard]] bool mentions_trouble(std::string_view line);
