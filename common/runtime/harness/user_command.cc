@@ -161,10 +161,12 @@ Result<CommandResult> run_user_command(const UserCommand& command) {
   TRY(group.start(command));
   const std::optional<CommandResult>& result = group.result(0);
   while (!result) TRY(group.wait_briefly());
+  CommandResult end = *result;
+  end.left_processes = waitpid(-1, nullptr, WNOHANG) == 0;
   group.kill_all();
   // A command that fails because its disk did is not to blame.
   TRY(command.watch());
-  return *result;
+  return end;
 }
 
 }  // namespace strata::harness

@@ -34,6 +34,7 @@ struct CommandResult {
   std::string output;   // the last lines
   int status = 0;       // as a shell gives it: 128 + N after signal N
   bool timed_out = false;
+  bool left_processes = false;  // for run_user_command(): the worker still had children then
 };
 
 // Commands that run side by side. The destructor kills every process that they have left.

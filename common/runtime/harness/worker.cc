@@ -7,16 +7,13 @@
 #include <sys/wait.h>
 #include <unistd.h>
 
-#include <algorithm>
 #include <atomic>
 #include <cerrno>
 #include <csignal>
-#include <filesystem>
-#include <fstream>
-#include <sstream>
+#include <set>
 
 #include "common/base/deadline.h"
-#include "common/base/parse.h"
+#include "common/runtime/harness/processes.h"
 
 namespace strata::harness {
 namespace {
@@ -25,6 +22,7 @@ constexpr std::chrono::seconds kKillTimeout{60};
 
 std::atomic<bool> stop_requested = false;
 std::atomic<pid_t> worker_process = 0;  // 0 in the worker itself
+std::set<pid_t> spared_children;
 
 void on_end_signal(int /*signal*/) {
   const int saved = errno;
@@ -41,21 +39,12 @@ void handle_signal(int signal, void (*handler)(int)) {
   sigaction(signal, &action, nullptr);
 }
 
-// Finds the children in /proc/PID/stat: "PID (NAME) STATE PARENT ...".
-void kill_own_children() {
-  std::error_code error;
-  std::filesystem::directory_iterator at("/proc", error);
-  for (const std::filesystem::directory_iterator end; !error && at != end; at.increment(error)) {
-    const std::optional<uint64_t> process = parse_u64(at->path().filename().string());
-    if (!process) continue;
-    std::string text;
-    std::getline(std::ifstream(at->path() / "stat"), text, '\0');
-    std::istringstream fields(text.substr(std::min(text.rfind(')') + 1, text.size())));
-    std::string state;
-    pid_t parent = 0;
-    fields >> state >> parent;
-    if (parent == getpid()) kill(static_cast<pid_t>(*process), SIGKILL);
-  }
+// False if only spared ones are left.
+bool kill_own_children() {
+  std::vector<pid_t> children = children_of(getpid());
+  std::erase_if(children, [](pid_t child) { return spared_children.contains(child); });
+  for (const pid_t child : children) kill(child, SIGKILL);
+  return !children.empty() || spared_children.empty();
 }
 
 }  // namespace
@@ -65,6 +54,7 @@ Result<pid_t> start_worker(const std::function<int()>& work) {
   const pid_t worker = fork();
   if (worker < 0) return errno_error(errno, "fork");
   if (worker > 0) return worker;
+  spared_children.clear();
   setsid();  // out of reach of a SIGKILL for the whole process group
   prctl(PR_SET_CHILD_SUBREAPER, 1);
   prctl(PR_SET_PDEATHSIG, SIGTERM);
@@ -96,6 +86,18 @@ Status check_interrupt() {
   return {};
 }
 
+void set_spared(pid_t child, bool spared) {
+  if (spared) {
+    spared_children.insert(child);
+  } else {
+    spared_children.erase(child);
+  }
+}
+
+std::vector<pid_t> unspared_descendants() {
+  return descendants_of(getpid(), spared_children);
+}
+
 // A worker adopts orphans, so each round reaches the next generation.
 void end_descendants() {
   const Deadline deadline = Deadline::after(kKillTimeout);
@@ -103,7 +105,7 @@ void end_descendants() {
     const pid_t ended = waitpid(-1, nullptr, WNOHANG);
     if (ended < 0) return;
     if (ended > 0) continue;
-    kill_own_children();
+    if (!kill_own_children()) return;
     poll(nullptr, 0, 1);
   }
 }

@@ -6,6 +6,7 @@
 #include <sys/types.h>
 
 #include <functional>
+#include <vector>
 
 #include "common/base/result.h"
 
@@ -20,5 +21,9 @@ namespace strata::harness {
 [[nodiscard]] Status check_interrupt();
 // In a worker: kills and reaps all that it has started, daemons too.
 void end_descendants();
+// Whether end_descendants() leaves this child alone, with all below it.
+void set_spared(pid_t child, bool spared);
+// The processes that end_descendants() would kill.
+[[nodiscard]] std::vector<pid_t> unspared_descendants();
 
 }  // namespace strata::harness
