@@ -87,6 +87,17 @@ class MessageStore {
   // The next page of queue ids greater than `after`, in order; empty at the end.
   [[nodiscard]] async::Task<Result<std::vector<std::string>>> names(std::string after);
 
+  // For fault tests.
+
+  // A message's body as it is stored; empty if the message is gone.
+  [[nodiscard]] async::Task<Result<std::string>> body_row(std::string queue_id,
+                                                          std::string message_key);
+  // Sets a message's head. If the message is gone, and `body` is not empty, it is stored again.
+  [[nodiscard]] async::Task<Status> put_back(std::string queue_id, std::string message_key,
+                                             MessageHead head, std::string body);
+  // Makes up to 2,000 messages in flight visible, or delayed ones too. Returns their number.
+  [[nodiscard]] async::Task<Result<size_t>> reveal(std::string queue_id, bool delayed_too);
+
   // A queue's first waiter is woken when this process adds a message or changes its due time.
   [[nodiscard]] Waiters& waiters() noexcept { return waiters_; }
   // When that waiter has to read the queue again, even if it is not woken.

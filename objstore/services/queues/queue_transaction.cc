@@ -122,11 +122,17 @@ void QueueTransaction::put_head(const std::string& message_key, const MessageHea
 void QueueTransaction::add(const Message& message, std::string value) {
   const std::string message_key =
       sortable(message.sent_ms != 0 ? message.sent_ms : now_ms_) + sortable(totals_.next_number++);
+  const MessageHead first{.due_ms = now_ms_ + message.delay_ms, .bytes = value.size()};
+  insert(message_key, first, std::move(value));
+}
+
+void QueueTransaction::insert(const std::string& message_key, const MessageHead& head,
+                              std::string value) {
   if (totals_.messages++ == 0) totals_.due_floor = totals_.head_floor = "\xff";
   totals_.bytes += value.size();
   totals_.head_floor = std::min(totals_.head_floor, message_key);
-  if (hidden_) hidden_->add(now_ms_ + message.delay_ms, false);
-  put_head(message_key, {.due_ms = now_ms_ + message.delay_ms, .bytes = value.size()});
+  if (hidden_) hidden_->add(head.due_ms, head.receives != 0);
+  put_head(message_key, head);
   mutation_.puts.push_back({row_name(RowKind::kBody, queue_id_, message_key), std::move(value)});
 }
 

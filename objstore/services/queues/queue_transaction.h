@@ -63,6 +63,8 @@ class QueueTransaction {
 
   // value: the message's body row.
   void add(const Message& message, std::string value);
+  // Adds a message under the key that it had before it was removed.
+  void insert(const std::string& message_key, const MessageHead& head, std::string value);
   void update(const std::string& message_key, const MessageHead& before, const MessageHead& head);
   void remove(const std::string& message_key, const MessageHead& head);
   // Deletes the last row of a queue that has no messages.
