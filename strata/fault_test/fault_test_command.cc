@@ -23,6 +23,7 @@ constexpr const char* kFaultTestFooter =
     "  FAULT_DIR        a folder for local files, empty before each setup\n"
     "  FAULT_MARKS      the workload writes a line to this file to set a mark; the checker reads "
     "them\n"
+    "  FAULT_PORT       with --service: a free port for it to listen on\n"
     "  FAULT_COPY       for the workload: 1, or 2 with --copies 2\n"
     "  FAULT_STATUS     for the checker: the workload's exit status; it may have given up\n"
     "  FAULT_OUTPUT     for the checker: a file with the workload's output\n"
@@ -53,6 +54,10 @@ void add_fault_test_options(CLI::App& command, FaultTestArguments& into) {
          "Do not compare this BUCKET/KEY, file, queue or stdout; may be repeated")
       ->allow_extra_args(false);
   flag("--must-succeed", into.must_succeed, "The workload may not give up after a single fault");
+  option("--service", into.service, "COMMAND",
+         "A server or consumer that runs beside the workload, and gets the faults");
+  option("--ready", into.ready, "COMMAND",
+         "Succeeds once the service is ready (default: it listens, or polls a queue)");
   option("--copies", into.copies, "N", "With 2, interleave two copies of the workload");
   option("--timeout", into.timeout, "TIME",
          "For each command (default: from the runs without a fault)");

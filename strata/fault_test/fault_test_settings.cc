@@ -58,7 +58,7 @@ Result<std::optional<std::chrono::milliseconds>> read_time_option(std::string_vi
 
 Status check_fault_test_commands(const FaultTestArguments& arguments) {
   const auto refuse = [](std::string why) { return Error(Code::kInvalidArgument, std::move(why)); };
-  if (arguments.words.empty() && trim(arguments.run).empty()) {
+  if (arguments.words.empty() && trim(arguments.run).empty() && arguments.service.empty()) {
     return refuse("the program to test is missing, as in: strata fault-test -- python3 job.py");
   }
   if (!arguments.words.empty() && !arguments.run.empty()) {
@@ -107,6 +107,10 @@ Result<FaultTestSettings> parse_fault_test_settings(const FaultTestArguments& ar
   TRY_ASSIGN(out.time, read_time_option("--time", arguments.time));
   TRY_ASSIGN(search.timeout, read_time_option("--timeout", arguments.timeout));
   TRY_ASSIGN(search.outage, read_time_option("--outage", arguments.outage));
+  search.has_service = !arguments.service.empty();
+  if (!search.has_service && !arguments.ready.empty()) {
+    return Error(Code::kInvalidArgument, "--ready needs --service");
+  }
   search.must_succeed = arguments.must_succeed;
   search.keep_going = arguments.keep_going;
   search.only_plan = arguments.list;

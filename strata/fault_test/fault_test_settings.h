@@ -13,6 +13,8 @@ struct FaultTestArguments {
   std::string setup;
   std::string run;
   std::string check;
+  std::string service;
+  std::string ready;
   std::vector<std::string> words;  // the command after --
   std::vector<std::string> ignore;
   std::string copies = "1";

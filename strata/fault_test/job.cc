@@ -21,6 +21,8 @@
 #include "strata/base/control_client.h"
 #include "strata/base/temporary_folder.h"
 #include "strata/fault_test/run_recorder.h"
+#include "strata/fault_test/service_port.h"
+#include "strata/fault_test/service_run.h"
 #include "strata/routes/testing.h"
 
 namespace strata::app {
@@ -41,21 +43,28 @@ class JobRun {
       : context_(context), request_(request), first_(request.trial.copy) {}
 
   Result<RunResult> run() {
+    if (has_service()) TRY(claim_port());
     TRY(set_up());
     TRY_ASSIGN(harness::MarkPipe pipe, harness::MarkPipe::create(path_of("marks")));
     pipe_ = &pipe;
     TRY(call(fault_test::kPauseTrial, {.paused = false}));
     TRY(recorder_.record_start());
     const SteadyTime began = std::chrono::steady_clock::now();
-    TRY(run_copies());
+    TRY(has_service() ? run_with_service() : run_copies());
+    // A checker may run the consumer again.
+    if (status_ != 0 && !has_service()) {
+      TRY(call(fault_test::kSkipWait, {.what = fault_test::Skip::kVisibility}));
+    }
     const Duration took = std::chrono::steady_clock::now() - began;
     result_.workload_ms = static_cast<uint64_t>(took / std::chrono::milliseconds(1));
     TRY_ASSIGN(result_.trace, call(fault_test::kEndTrial, {}));
+    if (result_.service && !result_.service->failure.empty()) return std::move(result_);
     TRY(take_marks());
     if (status_ == 0) TRY(pipe.check_complete());
     if (!marks_.empty()) result_.last_mark = marks_.back();
     TRY(recorder_.record_end(first_ != 0, shown_copy_, result_));
     if (!result_.workload.timed_out && !context_.commands.check.empty()) TRY(check());
+    if (service_) result_.service = service_->end();
     return std::move(result_);
   }
 
@@ -79,6 +88,15 @@ class JobRun {
             .timeout = std::chrono::milliseconds(request_.timeout_ms)};
   }
 
+  [[nodiscard]] bool has_service() const { return !context_.commands.service.empty(); }
+
+  // Each run has another, since connections to the last may still keep a server from binding it.
+  Status claim_port() {
+    TRY_ASSIGN(port_, claim_service_port());
+    change_environment({{"FAULT_PORT", std::to_string(port_.number)}});
+    return {};
+  }
+
   Status set_up() {
     TRY(call(routes::kReset, {}));
     TRY(call(fault_test::kBeginTrial, request_.trial));
@@ -97,6 +115,7 @@ class JobRun {
     UserCommand setup = command(context_.commands.setup, "setup-output");
     setup.environment.emplace_back("FAULT_MARKS=/dev/null");
     TRY_ASSIGN(const CommandResult end, harness::run_user_command(setup));
+    result_.setup_left_processes = end.left_processes;
     if (end.failure.empty()) return {};
     return Error(Code::kIo,
                  fmt::format("the setup {}\n{}", end.failure, harness::indented(end.output)));
@@ -128,9 +147,17 @@ class JobRun {
     return group_.start(std::move(workload));
   }
 
+  Status wait_briefly() {
+    TRY(group_.wait_briefly());
+    if (!service_) return {};
+    TRY(service_->tend());
+    if (service_->has_failed()) group_.kill_all();
+    return {};
+  }
+
   Status wait_for(size_t command, Deadline end = Deadline::never()) {
     while (!group_.result(command) && !end.passed(std::chrono::steady_clock::now())) {
-      TRY(group_.wait_briefly());
+      TRY(wait_briefly());
     }
     return {};
   }
@@ -140,14 +167,14 @@ class JobRun {
     while (!group_.result(0)) {
       TRY_ASSIGN(const fault_test::TrialState state, call(fault_test::kGetTrial, {}));
       if (state.holding) return true;
-      TRY(group_.wait_briefly());
+      TRY(wait_briefly());
     }
     return false;
   }
 
   Status run_copies() {
     const std::optional<FaultKind> fault = request_.trial.fault;
-    const bool kills = fault && fault_test::kills(*fault);
+    const bool kills = fault && fault_test::kills(*fault) && !request_.trial.of_service;
     TRY(start_next_copy());
     bool held = false;
     if (kills || request_.trial.interleaves()) {
@@ -166,6 +193,21 @@ class JobRun {
     TRY(wait_for(started_ - 1));
     group_.kill_all();
     for (size_t i = 0; i < started_; ++i) note_end(i);
+    return {};
+  }
+
+  // With two copies, a request that is held before or after them would wait for nobody.
+  Status run_with_service() {
+    UserCommand own = command(context_.commands.service, "service-output");
+    own.watch = [this] { return take_marks(); };
+    ServiceRun& service = service_.emplace(context_, request_, std::move(own), port_.number);
+    if (first_ != 0) TRY(call(fault_test::kPauseTrial, {.paused = true}));
+    TRY(service.start());
+    if (first_ != 0) TRY(call(fault_test::kPauseTrial, {.paused = false}));
+    if (!service.has_failed()) TRY(run_copies());
+    if (first_ != 0) TRY(call(fault_test::kPauseTrial, {.paused = true}));
+    if (!result_.workload.timed_out) TRY(service.settle());
+    result_.service = service.end();
     return {};
   }
 
@@ -200,6 +242,8 @@ class JobRun {
   const uint64_t first_;  // the copy that starts; 0: there is only one
   harness::MarkPipe* pipe_ = nullptr;
   harness::CommandGroup group_;
+  ServicePort port_;
+  std::optional<ServiceRun> service_;
   size_t started_ = 0;
   bool killed_ = false;
   std::vector<std::string> marks_;

@@ -80,13 +80,13 @@ Status Services::open_disk_apis() {
 }
 
 Status Services::open_queues(std::function<std::string()> s3_url) {
-  TRY_ASSIGN(queues, queues::Service::open({objects->store(), objects->clock(), runtime.random,
-                                            runtime.memory, objects->events(),
-                                            runtime.options.account, runtime.options.region,
-                                            objects->s3().authenticate_for("sqs", false),
-                                            objects->s3().authenticate_for("sns", false),
-                                            std::move(s3_url), objects->service().key_context(),
-                                            *runtime.store_pool, queue_rules(runtime.options)}));
+  TRY_ASSIGN(queues, queues::Service::open(
+                         {objects->store(), objects->clock(), runtime.random, runtime.memory,
+                          objects->events(), runtime.options.account, runtime.options.region,
+                          objects->s3().authenticate_for("sqs", false),
+                          objects->s3().authenticate_for("sns", false), std::move(s3_url),
+                          objects->service().key_context(), *runtime.store_pool, runtime.injector,
+                          queue_rules(runtime.options)}));
   return {};
 }
 

@@ -18,7 +18,7 @@ constexpr auto kFaultTraits = std::to_array<FaultTraits>({
     {Excuse::kRetryable, "got status 200, with an error for its first key", Effect::kPartial, {"internal"}},
     {Excuse::kRetryable, "got status 200, with an error in the body", Effect::kErrorIn200, {"internal"}},
     {Excuse::kNone, "was delivered twice"},
-    {Excuse::kNone, "was delivered after the next event"},
+    {Excuse::kNone, "was delivered after the next one"},
     {Excuse::kRetryable, "lost its connection, and was done after the later writes"},
     {Excuse::kRetryable, "lost its connection, and was done just before the next write"},
     {Excuse::kRetryable, "got 409 ConditionalRequestConflict", Effect::kError, {"ConditionalRequestConflict"}},

@@ -28,10 +28,11 @@ class Injector final : public gateway::FaultInjector {
   // Blocks. A reset does not wait for a late write, which has no client any more.
   void drop_late_write();
 
- private:
   // Null outside a trial.
   [[nodiscard]] std::shared_ptr<Trial> current() const;
   [[nodiscard]] Result<std::shared_ptr<Trial>> running() const;
+
+ private:
   void replace(std::shared_ptr<Trial> trial);
 
   faults::Emulator& emulator_;

@@ -38,14 +38,17 @@ struct TrialSpec {
   uint64_t outage_ms = 0;       // of a denial too; 0: until the client gives up, within limits
   uint64_t burst_failures = 0;  // 0: more than an SDK retries by itself
   std::optional<SecondFault> then{};
-  JSON_FIELDS(TrialSpec, fault, point, copy, later_writes, outage_ms, burst_failures, then)
+  bool of_service = false;  // the subject is a service, and the workload's requests are left alone
+  bool holds_messages = false;  // as in the traces without a fault
+  JSON_FIELDS(TrialSpec, of_service, holds_messages, fault, point, copy, later_writes, outage_ms,
+              burst_failures, then)
 
   [[nodiscard]] bool interleaves() const {
     return fault == FaultKind::kInterleave || (then && then->kind == FaultKind::kInterleave);
   }
 };
 
-// A request, or the delivery of an event.
+// A request, or the delivery of an event or of a queue's message.
 struct TraceLine {
   uint64_t number = 0;  // from 1, in the order of arrival
   uint64_t copy = 0;    // 0: there is only one, or the sender is not known
@@ -97,8 +100,9 @@ struct Trace {
   // that failed; and the first few after the fault.
   std::map<std::string, uint64_t> operations{};
   std::vector<TraceLine> sequel{};
-  JSON_FIELDS(Trace, lines, total, requests, fired, retried, second_fired, failed_tries, outlasted,
-              silent_ms, late, operations, sequel)
+  bool holds_messages = false;  // a poll found a queue empty, while messages were in flight
+  JSON_FIELDS(Trace, holds_messages, lines, total, requests, fired, retried, second_fired,
+              failed_tries, outlasted, silent_ms, late, operations, sequel)
 };
 inline constexpr size_t kTraceLinesMax = 20'000;
 

@@ -62,7 +62,7 @@ void Trial::begin_hit(Hit& hit, FaultKind kind, const std::string& identity) con
 
 Trial::Choice Trial::choose(const TraceLine& line, const std::string& identity, uint64_t attempt) {
   const auto fails_again = [&](Hit& hit) {
-    return hit.retries && hit.identity == identity &&
+    return hit.retries && !hit.ended && hit.identity == identity &&
            hit.retries->fails_again(std::chrono::steady_clock::now(), attempt);
   };
   const MutexLock lock(mutex_);

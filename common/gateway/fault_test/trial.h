@@ -10,6 +10,7 @@
 
 #include "common/base/deadline.h"
 #include "common/base/mutex.h"
+#include "common/gateway/fault_test/activity.h"
 #include "common/gateway/fault_test/failing_retries.h"
 #include "common/gateway/fault_test/messages.h"
 #include "common/gateway/fault_test/sender.h"
@@ -54,6 +55,25 @@ class Trial {
   [[nodiscard]] faults::EventFaults faults_of_event(std::string_view target,
                                                     std::string_view bucket, std::string_view key);
 
+  // For services and queues.
+
+  [[nodiscard]] Activity& activity() noexcept { return activity_; }
+  // Whether the requests on this socket belong to the trial.
+  [[nodiscard]] bool is_subject_at(int socket);
+  // Call it before choose(). A service polls for ever, so the fault ends once its SDK has given up.
+  void before_poll(const TraceLine& line, uint64_t attempt);
+  // Adds the line of a message that is delivered. Returns its number if it is to get the fault.
+  // The note is shown only after the fault.
+  [[nodiscard]] std::optional<uint64_t> add_message(const std::string& queue, std::string note);
+  void set_fired();
+  [[nodiscard]] bool has_fired() const;
+  // Sets Trace::holds_messages.
+  void note_held_messages();
+  // Retries of the requests that have failed so far will succeed.
+  void end_lasting_faults();
+  // The service's processes are gone.
+  void note_restart();
+
   // The runner calls these.
 
   [[nodiscard]] TrialState state() const;
@@ -73,6 +93,7 @@ class Trial {
   struct Hit {
     std::string identity;                   // empty: none yet
     std::optional<FailingRetries> retries;  // if they fail too
+    bool ended = false;                     // by end_lasting_faults()
   };
 
   [[nodiscard]] bool is_late() const { return spec_.fault && lands_late(*spec_.fault); }
@@ -86,6 +107,7 @@ class Trial {
 
   const TrialSpec spec_;
   Senders senders_;
+  Activity activity_;
   mutable Mutex mutex_;
   std::condition_variable left_;
   bool paused_ GUARDED_BY(mutex_) = true;

@@ -38,7 +38,10 @@ class TrialPlan final : public gateway::FaultPlan {
         body_(usual_ ? &usual_->body() : &body) {
     if (fault_ && lands_late(*fault_)) body_ = &buffered_.emplace(*body_);
   }
-  ~TrialPlan() override { leave(); }
+  ~TrialPlan() override {
+    leave();
+    trial_->activity().end(activity_key_);
+  }
   TrialPlan(const TrialPlan&) = delete;
   TrialPlan& operator=(const TrialPlan&) = delete;
 
@@ -46,7 +49,7 @@ class TrialPlan final : public gateway::FaultPlan {
 
   [[nodiscard]] async::Task<std::optional<Response>> before(
       gateway::Request& request, const gateway::Handler& handler) override {
-    if (!request.summary.api->for_operators) {
+    if (!request.summary.api->for_operators && trial_->is_subject_at(descriptor())) {
       const bool goes_on = co_await arrive(request);
       if (!goes_on) {
         exchange_.reset();
@@ -79,6 +82,11 @@ class TrialPlan final : public gateway::FaultPlan {
   void page_listed(size_t entries) override { page_entries_ = entries; }
 
  private:
+  [[nodiscard]] int descriptor() const {
+    const auto* const socket = dynamic_cast<const http::OnSocket*>(&exchange_);
+    return socket != nullptr ? socket->descriptor() : -1;
+  }
+
   // False if the request is dropped.
   [[nodiscard]] async::Task<bool> arrive(gateway::Request& request) {
     request_ = &request;
@@ -89,19 +97,21 @@ class TrialPlan final : public gateway::FaultPlan {
              .condition = std::string(condition_of(request.head)),
              .writes = !traits_.is_read_only()};
     line_.shape = key_shape(line_.resource);
-    const auto* const socket = dynamic_cast<const http::OnSocket*>(&exchange_);
-    line_.copy = trial_->sender_at(socket != nullptr ? socket->descriptor() : -1);
+    line_.copy = trial_->sender_at(descriptor());
     if (!within_) {
       const bool admitted = co_await wait_for_turn(false);
       if (!admitted) co_return false;
     }
+    if (is_poll(line_)) trial_->before_poll(line_, attempt_of(request.head));
     const Trial::Choice choice =
         trial_->choose(line_, identity_of(request), attempt_of(request.head));
-    if (choice == Trial::Choice::kIgnore) co_return true;
     line_.retry = choice == Trial::Choice::kRetry;
     line_.second = choice == Trial::Choice::kSecondFault;
     if (line_.second) fault_ = trial_->spec().then->kind;
     chosen_ = line_.second || choice == Trial::Choice::kFault;
+    activity_key_ = &request.summary;
+    trial_->activity().begin(activity_key_, line_, chosen_ ? fault_ : std::nullopt);
+    if (choice == Trial::Choice::kIgnore) co_return true;
     // Not for every write: SQS's ReceiveMessage may wait for 20 s.
     if (chosen_ || (line_.writes && request.summary.api->has_buckets)) {
       entered_ = true;
@@ -231,7 +241,14 @@ class TrialPlan final : public gateway::FaultPlan {
                                                             : response.body.size(),
                           .page_entries = page_entries_});
     }
+    if (trial_->spec().of_service && is_poll(line_)) keep_faults_of_poll();
     trial_->complete(line_);
+  }
+
+  // A service's last long poll ends only with the run, and a poll that lands late does nothing.
+  void keep_faults_of_poll() {
+    if (trial_->activity().find(activity_key_)->waits_idly) line_.fits.clear();
+    std::erase_if(line_.fits, lands_late);
   }
 
   void leave() {
@@ -250,6 +267,7 @@ class TrialPlan final : public gateway::FaultPlan {
   std::optional<faults::Faults> own_rule_;
   std::unique_ptr<gateway::FaultPlan> own_plan_;
   gateway::Request* request_ = nullptr;
+  Activity::Key activity_key_ = nullptr;
   gateway::OperationTraits traits_;
   TraceLine line_;  // its number is 0 unless it is in the trace
   size_t page_entries_ = 0;

@@ -20,6 +20,8 @@ struct Hub;
 
 namespace strata::queues {
 
+class TrialQueues;
+
 struct Deps {
   Catalog& catalog;
   MessageStore& message_store;
@@ -37,6 +39,7 @@ struct Deps {
   // Tells the dispatcher that a stored queue has posts to send or a move task, or should be
   // deleted.
   std::function<void(const std::string& queue_id)> schedule{};
+  TrialQueues* trials = nullptr;  // ReceiveMessage needs it
 
   [[nodiscard]] std::string new_uuid() const;
   [[nodiscard]] std::string now_seconds() const;

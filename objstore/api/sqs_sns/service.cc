@@ -8,6 +8,7 @@
 #include "objstore/api/sqs_sns/queue_encryption.h"
 #include "objstore/api/sqs_sns/queue_protocol.h"
 #include "objstore/api/sqs_sns/routing.h"
+#include "objstore/api/sqs_sns/trial_queues.h"
 
 namespace strata::queues {
 
@@ -22,6 +23,7 @@ struct Service::Impl {
              parts.random, parts.owner_account, parts.region, parts.store.peers(),
              vault,        parts.keys,          signer,       deletions,
              parts.rules},
+        trials(deps, parts.injector),
         sqs("sqs", deps, parts.authenticate_sqs, &parts.memory),
         sns("sns", deps, parts.authenticate_sns, &parts.memory),
         certificates(signer),
@@ -34,6 +36,7 @@ struct Service::Impl {
   MessageSigner signer;
   RecentDeletions deletions;
   Deps deps;
+  TrialQueues trials;
   QueueProtocol sqs;
   QueueProtocol sns;
   CertificateProtocol certificates;
@@ -47,6 +50,7 @@ Service::~Service() = default;
 Result<std::unique_ptr<Service>> Service::open(Parts parts) {
   auto impl = std::make_unique<Impl>(parts);
   impl->deps.schedule = std::bind_front(&Dispatcher::schedule, &impl->dispatcher);
+  impl->deps.trials = &impl->trials;
   TRY(impl->dispatcher.start());
   declare_encryption(impl->deps);
   add_event_targets(impl->deps);
@@ -82,6 +86,10 @@ Reply Service::call_as_owner(std::string service, std::string operation, Json in
 std::string Service::own_arn(std::string service, std::string name) const {
   const Deps& deps = impl_->deps;
   return Arn{std::move(service), deps.region, deps.owner_account, std::move(name)}.text();
+}
+
+void Service::add_trial_routes(gateway::Router& router, std::function<bool()> delivers_events) {
+  impl_->trials.add_routes(router, std::move(delivers_events));
 }
 
 void Service::clock_moved() {

@@ -21,6 +21,14 @@ namespace strata::events {
 struct Hub;
 }
 
+namespace strata::fault_test {
+class Injector;
+}
+
+namespace strata::gateway {
+class Router;
+}
+
 namespace strata::queues {
 
 class Service {
@@ -39,6 +47,7 @@ class Service {
     std::function<std::string()> address;  // the S3 port's URL, for links built without a request
     bucket_config::KeyContext keys;
     async::BlockingPool& pool;  // signs messages; none of its jobs waits for a loop
+    const fault_test::Injector& injector;
     AwsRules rules{};
   };
 
@@ -56,6 +65,9 @@ class Service {
                                                                   std::string operation,
                                                                   nlohmann::json input);
   [[nodiscard]] std::string own_arn(std::string service, std::string name) const;
+
+  // See TrialQueues::add_routes().
+  void add_trial_routes(gateway::Router& router, std::function<bool()> delivers_events);
 
   // Makes long polls look for the messages that are due now.
   void clock_moved();

@@ -7,6 +7,7 @@
 #include "objstore/api/sqs_sns/attributes.h"
 #include "objstore/api/sqs_sns/message_fields.h"
 #include "objstore/api/sqs_sns/queue_encryption.h"
+#include "objstore/api/sqs_sns/trial_queues.h"
 
 namespace strata::queues {
 namespace {
@@ -110,8 +111,11 @@ async::Task<Status> move_dead(const Deps& deps, const Resource& from, const Reso
   co_return Status();
 }
 
-async::Task<Result<std::vector<Received>>> receive_now(const Deps& deps, const Resource& queue,
-                                                       ReceiveOptions how, Deadline end) {
+async::Task<Result<std::vector<Received>>> receive_now(const Call& call, const Resource& queue,
+                                                       ReceiveOptions how, Deadline end,
+                                                       Deadline wait_end) {
+  const Deps& deps = call.deps;
+  TrialQueues& trials = *deps.trials;
   const uint64_t age_ms = 1000 * number_at(queue, "MessageRetentionPeriod");
   CO_TRY(co_await deps.message_store.expire(queue.queue_id, age_ms));
   const Redrive redrive = redrive_of(queue.attributes);
@@ -121,7 +125,7 @@ async::Task<Result<std::vector<Received>>> receive_now(const Deps& deps, const R
     if (target) how.receives_max = redrive.receives_max;
   }
   while (true) {
-    CO_TRY_ASSIGN(auto taken, co_await deps.message_store.receive(queue.queue_id, how));
+    CO_TRY_ASSIGN(auto taken, co_await trials.receive(call, queue.queue_id, how, wait_end));
     if (!target || std::ranges::none_of(taken, &Received::dead)) co_return std::move(taken);
     const Status moved = co_await move_dead(deps, queue, *target, taken);
     if (!moved.ok()) {
@@ -201,7 +205,7 @@ Reply take_messages(const Call& call) {
     CO_TRY_ASSIGN(queue, co_await call.deps.catalog.find(call.resource.arn));
   }
   while (queue && identity_of(queue->queue_id) == identity_of(call.resource.queue_id)) {
-    CO_TRY_ASSIGN(auto taken, co_await receive_now(call.deps, *queue, how, moving_end));
+    CO_TRY_ASSIGN(auto taken, co_await receive_now(call, *queue, how, moving_end, end));
     for (Received& one : taken)
       result["Messages"].push_back(received_as_json(call, std::move(one), how));
     if (!taken.empty() || !waiter) co_return std::move(result);

@@ -6,6 +6,7 @@
 #include <algorithm>
 
 #include "common/base/escape.h"
+#include "common/gateway/fault_test/search/service_search.h"
 #include "common/runtime/harness/output.h"
 
 namespace strata::fault_test {
@@ -30,12 +31,13 @@ struct FailureJson {
   FaultJson fault;
   CommandEnd workload;
   CommandEnd checker;
+  std::optional<ServiceEnd> service;
   std::optional<std::string> last_mark;
   std::vector<TraceLine> trace;
   std::optional<bool> repeated;
   std::string command;
   std::vector<std::string> differences;
-  JSON_FIELDS(FailureJson, flat(fault), workload, checker, nullable(last_mark), trace,
+  JSON_FIELDS(FailureJson, flat(fault), workload, checker, service, nullable(last_mark), trace,
               nullable(repeated), command, differences)
 };
 
@@ -110,7 +112,8 @@ std::string commands_text(const Report& report, const FaultOutcome& failed) {
     return command_text("test", run.checker.failure.empty() ? run.workload : run.checker) +
            differences_text(run);
   }
-  std::string out = command_text("workload", run.workload);
+  std::string out = service_text(run);
+  if (service_failure(run).empty()) out += command_text("workload", run.workload);
   if (run.last_mark) out += fmt::format("Last mark: {}\n", *run.last_mark);
   if (!run.checker.failure.empty()) out += command_text("checker", run.checker);
   return out + differences_text(run);
@@ -196,6 +199,8 @@ std::string limits_text(const Report& report) {
   for (const auto& [reason, count] : not_tried_by_reason(report)) {
     out += fmt::format("Not tried: {}: {}\n", counted(count, "fault"), reason);
   }
+  if (report.service_is_idle)
+    out += "The service sent no request, so the workload got the faults.\n";
   if (report.unrecorded > 0) {
     out += fmt::format("Not tried: the last {} of {}\n", report.unrecorded,
                        counted(report.requests, "request"));
@@ -259,9 +264,9 @@ std::string report_json(const Report& report) {
     out.faults.push_back(
         {fault.name, fault.kind, fault.request, one.outcome, one.why, one.seconds, one.outlasted});
     if (one.outcome != Outcome::kFailed) continue;
-    out.failures.push_back({out.faults.back(), one.run.workload, one.run.checker, one.run.last_mark,
-                            one.run.trace.lines, one.repeated, again_command(report, one),
-                            one.run.differences});
+    out.failures.push_back({out.faults.back(), one.run.workload, one.run.checker, one.run.service,
+                            one.run.last_mark, one.run.trace.lines, one.repeated,
+                            again_command(report, one), one.run.differences});
   }
   if (!out.passed) out.failure = out.failures.front();
   return codec::encode_json(out, 2) + "\n";

@@ -34,7 +34,8 @@ struct Report {
   uint64_t runs = 0;  // with those that had no fault, and repeats
   double seconds = 0;
   bool is_pytest = false;
-  std::string again;  // a command, to be followed by a fault's name
+  bool service_is_idle = false;  // it sent no request
+  std::string again;             // a command, to be followed by a fault's name
   // What follows that name.
   std::string again_end;
   std::optional<ComparisonReport> comparison;

@@ -66,6 +66,7 @@ Search::Run Search::run_of(std::optional<size_t> fault) const {
   } else {
     request.trial.copy = baselines_.at(baselines_done_ / 2).copy;
   }
+  service_.prepare(request);
   if (settings_.timeout) request.timeout_ms = static_cast<uint64_t>(settings_.timeout->count());
   if (settings_.outage) request.trial.outage_ms = static_cast<uint64_t>(settings_.outage->count());
   // The time that we make the workload wait is not its own. The trial adds that of back-offs.
@@ -95,22 +96,36 @@ std::optional<Search::Run> Search::next() {
 }
 
 Error Search::failed_without_fault(const RunResult& result, std::string_view when) const {
+  if (const std::string why = service_failure(result); !why.empty()) {
+    return {Code::kInvalidArgument, fmt::format("even without a fault, {}{}\n{}", when, why,
+                                                harness::indented(result.service->output))};
+  }
   const bool of_workload = !result.workload.failure.empty();
   const CommandEnd& end = of_workload ? result.workload : result.checker;
   const std::string_view command = of_workload ? "workload" : "checker";
-  return {Code::kInvalidArgument, fmt::format("even without a fault, {}the {} {}\n{}", when,
-                                              settings_.is_pytest ? "test" : command, end.failure,
-                                              harness::indented(end.output))};
+  return {Code::kInvalidArgument,
+          fmt::format("even without a fault, {}the {} {}\n{}", when,
+                      settings_.is_pytest ? "test" : command, end.failure,
+                      harness::indented(end.output) + service_hints(result))};
 }
 
 Status Search::record_baseline(RunResult result) {
   Baseline& baseline = baselines_.at(baselines_done_ / 2);
-  if (!result.workload.failure.empty() || !result.checker.failure.empty()) {
+  if (!result.workload.failure.empty() || !result.checker.failure.empty() ||
+      !service_failure(result).empty()) {
     if (baselines_done_ == 0) return failed_without_fault(result, "");
     return failed_without_fault(result,
                                 baselines_done_ == 2
                                     ? "with copy 2 before copy 1, "
                                     : "in a second run (does the first leave something behind?), ");
+  }
+  if (!service_.learn(result)) {
+    report_.service_is_idle = true;
+    baselines_begun_ = baselines_done_ = 0;
+    return {};
+  }
+  if (result.trace.requests == 0 && !service_hints(result).empty()) {
+    return Error(Code::kInvalidArgument, "no request reached the server\n" + service_hints(result));
   }
   if (result.trace.requests == 0) {
     return Error(
@@ -145,6 +160,7 @@ Status Search::adopt_plan() {
 
 std::string Search::why_failed(const RunResult& result, const PlannedFault& fault) const {
   const std::string_view workload = settings_.is_pytest ? "test" : "workload";
+  if (std::string why = service_failure(result); !why.empty()) return why;
   if (result.workload.timed_out && result.trace.silent_ms > 0) {
     return fmt::format(
         "a workload may give up, but must end. After {} of silence its client was still waiting, "

@@ -9,12 +9,14 @@
 #include <set>
 
 #include "common/gateway/fault_test/search/agenda.h"
+#include "common/gateway/fault_test/search/service_search.h"
 
 namespace strata::fault_test {
 
 struct SearchSettings {
   Selection selection{};
   bool two_copies = false;
+  bool has_service = false;
   bool must_succeed = false;
   bool keep_going = false;
   bool only_plan = false;
@@ -70,8 +72,9 @@ class Search {
   std::vector<Baseline> baselines_;
   size_t baselines_begun_ = 0;
   size_t baselines_done_ = 0;
-  uint64_t workload_ms_ = 0;      // the longest without a fault
-  uint64_t run_ms_ = 0;           // the same, with setup and checker
+  uint64_t workload_ms_ = 0;  // the longest without a fault
+  uint64_t run_ms_ = 0;       // the same, with setup and checker
+  ServiceSearch service_{settings_.has_service};
   Report report_;                 // without the faults
   std::optional<Agenda> agenda_;  // after the runs without a fault
   std::set<size_t> adjusted_;     // faults whose trial was changed after a run
