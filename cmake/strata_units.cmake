@@ -27,7 +27,8 @@ strata_unit(volume OPTIMISE -O1 blockdev_volume blockdev_volume_snapshot blockde
 strata_unit(crash_test OPTIMISE -O1 blockdev_crash_test blockdev_crash_test_model blockdev_crash_test_trace
   blockdev_crash_test_folder common_runtime_harness)
 strata_unit(services OPTIMISE -O1 common_gateway_cost common_gateway_faults objstore_services_iam
-  objstore_services_events objstore_services_queues objstore_api_sqs_sns objstore_api_kms objstore_store_loss_model)
+  objstore_services_events objstore_services_queues objstore_api_sqs_sns objstore_api_kms objstore_store_loss_model
+  objstore_services_states)
 
 # Configuration and control.
 strata_unit(object_control OPTIMISE -Og common_net_http_client common_base_zip objstore_api_s3_bucket

@@ -62,6 +62,10 @@ async::Task<Status> Buckets::wipe(const WipeRequest& request) {
   }
   count_.reset();
   for (const std::string& name : known_names()) forget(name);
+  if (request.replace) {
+    Status replaced = co_await request.replace();
+    co_return replaced;
+  }
   for (const auto& range : kWipeRanges) {
     store::ScanRequest scan{.from = range.first, .to = range.second, .rows_max = kWipePageRows};
     CO_TRY(co_await wipe_range(store_, std::move(scan), request));

@@ -13,6 +13,8 @@ struct WipeRequest {
   std::function<bool(const rows::RowName& name)> keeps;
   // Returns the same string for placements whose rows may be deleted in one commit.
   std::function<std::string(const std::string& placement)> group_of;
+  // If set, it runs in place of the removal: while all buckets are locked, and none is cached.
+  std::function<async::Task<Status>()> replace{};
 };
 
 }  // namespace strata::object

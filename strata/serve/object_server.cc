@@ -16,6 +16,7 @@
 #include "objstore/object/wipe.h"
 #include "objstore/services/iam/revocation.h"
 #include "objstore/services/migration/move_markers.h"
+#include "objstore/services/states/state_catalog.h"
 #include "objstore/store/ceph/cluster_peers.h"
 #include "objstore/store/error_variants.h"
 #include "objstore/store/local/members/replica_set.h"
@@ -145,6 +146,16 @@ object::ArchiveRules archive_rules(const ServeOptions& options, const ObjectServ
           .at_once = traits.restore_at_once && options.object_profiles.empty()};
 }
 
+bool outlasts_reset(const object::rows::RowName& name) {
+  using Kind = object::rows::RowName::Kind;
+  if (name.kind == Kind::kMetadataRecord) {
+    return name.bucket == kTestingMark || name.bucket == object::kHasKeysRecord;
+  }
+  // Keep a running collector's claim, which must go on blocking new snapshots.
+  return name.bucket == kSnapshotBucket &&
+         (name.kind == Kind::kBucket || name.key.starts_with(repository::kCollectClaims));
+}
+
 }  // namespace
 
 ObjectServer::ObjectServer(const io::Clock& real) : clock_(real) {}
@@ -155,6 +166,8 @@ Status ObjectServer::open_store(const ServeOptions& options, const Deps& deps) {
   if (options.store_pool.empty()) {
     TRY_ASSIGN(replicas_, store::local::ReplicaSet::open(replica_options(options, deps), deps.pool,
                                                          deps.random));
+    if (options.testing) tracking_ = std::make_unique<states::TrackingStore>(*replicas_);
+    temporary_ = options.temporary;
   } else {
     ceph_store::ClusterStoreOptions store_options{
         options.store_pool,
@@ -188,6 +201,30 @@ void ObjectServer::open_deliveries(RandomSource& random) {
   advance_->others = {file_expiry_in_advance_.get(), access_log_.get(), inventories_.get()};
 }
 
+Status ObjectServer::open_states(const ServeOptions& options, const Deps& deps) {
+  const auto without_workers = [this, &loops = deps.loops](const auto& restore) -> Status {
+    const MutexLock no_step(stepping_);
+    TRY(loops.run(access_log_->discard()));
+    TRY(loops.run(inventories_->discard()));
+    return restore();
+  };
+  states::CatalogDeps catalog{.store = *tracking_,
+                              .objects = *objects_,
+                              .directory = *directory_,
+                              .keys = keys(),
+                              .files = deps.files,
+                              .clock = deps.clock,
+                              .loops = deps.loops,
+                              .pool = deps.pool,
+                              .folder = io::join_path(options.data, "states"),
+                              .key_file = options.kms_key_file_given ? "" : options.kms_key_file,
+                              .scope = {outlasts_reset, group_of()},
+                              .flush = [this] { return flush(); },
+                              .without_workers = without_workers};
+  TRY_ASSIGN(states_, states::open_states(std::move(catalog)));
+  return {};
+}
+
 Status ObjectServer::open_layers(const ServeOptions& options, const Credentials& credentials,
                                  const Deps& deps) {
   TRY(open_store(options, deps));
@@ -198,6 +235,7 @@ Status ObjectServer::open_layers(const ServeOptions& options, const Credentials&
     owner.others.emplace_back(pair.user, pair.password);
   }
   directory_ = std::make_unique<iam::Directory>(store(), std::move(owner), &clock_);
+  if (tracking_) TRY(open_states(options, deps));
   const Status loaded = deps.loops.run(directory_->load());
   if (!loaded.ok()) return without_accounts(loaded.error());
   // A failure must not keep a full store from starting. Sessions of former keys are refused anyway.
@@ -209,7 +247,8 @@ Status ObjectServer::open_layers(const ServeOptions& options, const Credentials&
   const LikeTraits traits = traits_of(options.like);
   query_api_ = std::make_unique<iam::QueryApi>(*directory_, clock_, deps.random, traits.any_role,
                                                options.s3_checks == "strict");
-  const auto run_on_loop = [&loops = deps.loops](async::Task<Result<worker::Step>> task) {
+  const auto run_on_loop = [this, &loops = deps.loops](async::Task<Result<worker::Step>> task) {
+    const ReaderLock step(stepping_);
     return loops.run(std::move(task));
   };
   if (options.multipart_expiry) {
@@ -268,21 +307,23 @@ Result<std::unique_ptr<ObjectServer>> ObjectServer::open(const ServeOptions& opt
 }
 
 Status ObjectServer::wipe(async::LoopThreads& loops, bool with_keys) {
-  using Name = object::rows::RowName;
-  const auto keeps = [](const Name& name) {
-    if (name.kind == Name::Kind::kMetadataRecord) {
-      return name.bucket == kTestingMark || name.bucket == object::kHasKeysRecord;
-    }
-    // Keep a running collector's claim, which must go on blocking new snapshots.
-    return name.bucket == kSnapshotBucket &&
-           (name.kind == Name::Kind::kBucket || name.key.starts_with(repository::kCollectClaims));
-  };
-  const object::WipeRequest request{keeps, group_of()};
+  const object::WipeRequest request{outlasts_reset, group_of()};
   TRY(loops.run(access_log_->discard()));
   TRY(loops.run(objects().wipe(request)));
   TRY(loops.run(inventories_->discard()));
   TRY(loops.run(directory().wipe()));
+  TRY(flush());
   return with_keys ? keys().remove_later_keys() : Status();
+}
+
+Status ObjectServer::flush() {
+  return temporary_ ? Status() : replicas_->flush();
+}
+
+Result<states::SavedStates*> ObjectServer::states() {
+  if (states_) return states_.get();
+  return Error(Code::kUnsupported, cluster_ ? "a server on Ceph has no saved states"
+                                            : "saved states need a server with --testing");
 }
 
 Status ObjectServer::make_buckets(const ServeOptions& options, async::LoopThreads& loops) {
@@ -290,10 +331,12 @@ Status ObjectServer::make_buckets(const ServeOptions& options, async::LoopThread
 }
 
 store::Store& ObjectServer::store() noexcept {
+  if (tracking_) return *tracking_;
   return replicas_ ? static_cast<store::Store&>(*replicas_) : *cluster_;
 }
 
 bool ObjectServer::commits_in_flight() const noexcept {
+  if (tracking_) return tracking_->commits_in_flight();
   return replicas_ ? replicas_->commits_in_flight() : cluster_->commits_in_flight();
 }
 

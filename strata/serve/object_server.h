@@ -6,6 +6,7 @@
 
 #include "common/base/memory_account.h"
 #include "common/base/metrics/metrics.h"
+#include "common/base/mutex.h"
 #include "common/base/random.h"
 #include "common/gateway/protocol.h"
 #include "common/runtime/async/blocking_pool.h"
@@ -27,6 +28,7 @@
 #include "objstore/services/iam/query_api.h"
 #include "objstore/services/lifecycle/clock_advance.h"
 #include "objstore/services/lifecycle/lifecycle_worker.h"
+#include "objstore/services/states/saved_states.h"
 #include "objstore/store/ceph/cluster_store.h"
 #include "objstore/store/ceph/leased_worker.h"
 #include "objstore/store/local/members/replica_set.h"
@@ -37,6 +39,10 @@
 namespace strata::s3 {
 class InventoryWorker;
 }  // namespace strata::s3
+
+namespace strata::states {
+class TrackingStore;
+}  // namespace strata::states
 
 namespace strata::app {
 
@@ -74,6 +80,8 @@ class ObjectServer {
   // other recreates the configured buckets.
   [[nodiscard]] Status wipe(async::LoopThreads& loops, bool with_keys);
   [[nodiscard]] Status make_buckets(const ServeOptions& options, async::LoopThreads& loops);
+  // kUnsupported on a cluster, and without --testing.
+  [[nodiscard]] Result<states::SavedStates*> states();
 
   // The services that all object APIs use.
   [[nodiscard]] const api::Service& service() const noexcept { return *service_; }
@@ -108,16 +116,24 @@ class ObjectServer {
                                    const Deps& deps);
   [[nodiscard]] Status open_store(const ServeOptions& options, const Deps& deps);
   void open_deliveries(RandomSource& random);
+  [[nodiscard]] Status open_states(const ServeOptions& options, const Deps& deps);
+  [[nodiscard]] Status flush();
 
   // In construction order; destroyed in reverse.
   io::MovableClock clock_;
+  bool temporary_ = false;
+  // Shared by the steps of workers: one that spans a restore would act on the restored objects by
+  // the rules from before.
+  SharedMutex stepping_;
   std::unique_ptr<store::local::ReplicaSet> replicas_;  // either this,
   std::unique_ptr<ceph_store::ClusterStore> cluster_;   // or this
+  std::unique_ptr<states::TrackingStore> tracking_;     // over replicas_, with --testing
   std::unique_ptr<worker::Peers> peers_;
   std::unique_ptr<iam::Directory> directory_;
   std::unique_ptr<iam::QueryApi> query_api_;
   std::unique_ptr<object::StoreKeys> store_keys_;
   std::unique_ptr<object::ObjectStore> objects_;
+  std::unique_ptr<states::SavedStates> states_;  // null without tracking_
   std::unique_ptr<events::Hub> events_;
   std::unique_ptr<object::UploadExpiry> expiry_;  // null: uploads stay
   std::unique_ptr<lifecycle::LifecycleWorker> lifecycle_;

@@ -1,6 +1,7 @@
 // Revokes the sessions of a key, a user, a role or everybody.
 #include "objstore/services/iam/revocation.h"
 
+#include <algorithm>
 #include <utility>
 
 #include "objstore/services/iam/key_stamps.h"
@@ -129,6 +130,23 @@ async::Task<Status> follow_owner_keys(Directory& directory) {
   edit_for_owner_keys(trial, directory.owner());
   if (trial.changed_rows().empty()) co_return Status();
   Directory::Edit edit = [&directory](State& draft) {
+    edit_for_owner_keys(draft, directory.owner());
+    return Status();
+  };
+  CO_TRY(co_await directory.change(std::move(edit)));
+  co_return Status();
+}
+
+async::Task<Status> load_restored(Directory& directory) {
+  const User before = root_key_holder(*directory.state(), directory.owner_account(), 0);
+  CO_TRY(co_await directory.load());
+  Directory::Edit edit = [&](State& draft) {
+    User root = root_key_holder(draft, directory.owner_account(), 0);
+    const auto restored = root.generations;
+    for (const auto& [entry, generation] : before.generations) {
+      root.generations[entry] = std::max(root.generations[entry], generation);
+    }
+    if (root.generations != restored) draft.put(std::move(root));
     edit_for_owner_keys(draft, directory.owner());
     return Status();
   };

@@ -39,4 +39,8 @@ void revoke_of_root(State& draft, const OwnerKey& owner, const std::string& acco
 // Writes nothing if there are none of either kind.
 [[nodiscard]] async::Task<Status> follow_owner_keys(Directory& directory);
 
+// Loads the directory again after a saved state has replaced its rows. As after a wipe, the owner's
+// revoked sign-ins stay revoked.
+[[nodiscard]] async::Task<Status> load_restored(Directory& directory);
+
 }  // namespace strata::iam

@@ -56,4 +56,10 @@ async::Task<Result<Message>> open_message(const encryption::Vault* vault, std::s
   co_return decode_message(plain);
 }
 
+std::string_view envelope_of_message(std::string_view row) {
+  if (!row.starts_with(kSealedMark)) return {};
+  FieldReader in(row.substr(1));
+  return in.bytes(in.big<uint64_t>());
+}
+
 }  // namespace strata::queues

@@ -25,5 +25,7 @@ inline constexpr std::string_view kUndecryptable = "undecryptable_message";
 [[nodiscard]] async::Task<Result<Message>> open_message(const encryption::Vault* vault,
                                                         std::string_view queue_id,
                                                         std::string_view row);
+// The envelope in a row; empty if the row is in the clear.
+[[nodiscard]] std::string_view envelope_of_message(std::string_view row);
 
 }  // namespace strata::queues

@@ -54,6 +54,16 @@ void submit_marker(Core& core, const std::shared_ptr<Barrier>& marker,
   for (const size_t instance : instances) core.drive(instance).committer().submit(marker);
 }
 
+// Sends none if the view has changed.
+void send_marker(Core& core, const View& view, const std::vector<size_t>& instances) {
+  if (instances.empty()) return;
+  const auto marker = std::make_shared<Barrier>(core);
+  marker->expect(instances.size());
+  const auto still_the_view = [&] { return &core.view() == &view; };
+  (void)core.order.begin(marker->numbered(), core.all_in_service(view), still_the_view,
+                         [&] { submit_marker(core, marker, instances); });
+}
+
 }  // namespace
 
 std::vector<size_t> instances_in(const Core& core, std::initializer_list<const View*> views) {
@@ -92,18 +102,30 @@ Status pass_barrier(Core& core, std::unique_ptr<View> view) {
 void send_receipt(Core& core) {
   if (core.replicas == 1 || !core.order.is_receipt_due()) return;
   const View& view = core.view();
-  const auto receipt = std::make_shared<Barrier>(core);
   std::vector<size_t> instances = core.serving();
   // On a full disk, the changes of other drives must not use up the room that deletes need.
   std::erase_if(instances, [&, last_marker = core.order.last_marker()](size_t instance) {
     drive::Drive& drive = core.drive(instance);
     return !drive.space().reserve().is_whole() && drive.last_sequence() <= last_marker;
   });
-  if (instances.empty()) return;
-  receipt->expect(instances.size());
-  const auto still_the_view = [&] { return &core.view() == &view; };
-  (void)core.order.begin(receipt->numbered(), core.all_in_service(view), still_the_view,
-                         [&] { submit_marker(core, receipt, instances); });
+  send_marker(core, view, instances);
+}
+
+Status flush_changes(Core& core) {
+  const uint64_t last = core.order.last_change();
+  if (core.durability == drive::Durability::kStrict ||
+      core.order.wait_until_durable(last, Deadline::after(Duration::zero()))) {
+    return {};
+  }
+  // A drive flushes a marker at once. Without one the wait below is only longer.
+  const View& view = core.view();
+  const std::vector<size_t> serving = core.serving();
+  send_marker(core, view, serving);
+  if (!core.order.wait_until_durable(last, Deadline::after(kDriveWait))) {
+    return Error(Code::kTimeout, "a drive takes very long to flush what was written");
+  }
+  for (const size_t instance : serving) TRY(core.drive(instance).health().check());
+  return {};
 }
 
 Status run_on_drive(Core& core, size_t instance, std::function<Status(drive::Index&)> function) {

@@ -27,6 +27,9 @@ inline constexpr Duration kDriveWait = std::chrono::seconds(30);
 // sends the drives that serve another. It does not wait, so any thread may call it.
 void send_receipt(Core& core);
 
+// See ReplicaSet::flush.
+[[nodiscard]] Status flush_changes(Core& core);
+
 // Runs the function on the thread that writes the drive's index, between two groups of changes, and
 // waits for it. kIo when the drive is out of service, kTimeout when it takes too long: it may then
 // still run, so it holds what it uses.

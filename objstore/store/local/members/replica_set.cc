@@ -233,6 +233,10 @@ void ReplicaSet::note_stop() {
   resync_->generations().close();
 }
 
+Status ReplicaSet::flush() {
+  return flush_changes(*core_);
+}
+
 void ReplicaSet::settle() {
   core_->background.drain();
   for (size_t i = 0; i < core_->instances(); ++i) {

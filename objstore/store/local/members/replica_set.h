@@ -91,6 +91,9 @@ class ReplicaSet final : public Store {
   // Call it when a server stops, after its last commit: a copy of a drive that was made while it
   // served is then known to be older. May block. Nothing is lost without it.
   void note_stop();
+  // With relaxed durability, flushes the commits that have ended; fails if a drive fails meanwhile.
+  // Not on a loop or the pool.
+  [[nodiscard]] Status flush();
 
   // Waits until repairs and removals that were started have ended. For tests and shutdown; not on a
   // loop or the pool.

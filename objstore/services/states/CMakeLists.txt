@@ -1,0 +1,3 @@
+strata_library(objstore_services_states DEPS objstore_services_iam objstore_services_migration objstore_services_queues
+  objstore_object objstore_object_records objstore_object_encryption objstore_store common_runtime_async
+  common_runtime_io common_base_digest common_base fmt::fmt)
