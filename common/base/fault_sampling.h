@@ -28,6 +28,11 @@ class FaultTrigger {
   [[nodiscard]] std::optional<uint64_t> roll() noexcept;
   [[nodiscard]] uint64_t rolls() const noexcept { return rolls_.load(std::memory_order_relaxed); }
   [[nodiscard]] uint64_t hits() const noexcept { return hits_.load(std::memory_order_relaxed); }
+  // Goes on where a trigger with the same odds had these counts. Call it before the first roll().
+  void continue_from(uint64_t earlier_rolls, uint64_t earlier_hits) noexcept {
+    rolls_ = earlier_rolls;
+    hits_ = earlier_hits;
+  }
 
  private:
   const FaultOdds odds_;

@@ -62,11 +62,7 @@ Result<std::unique_ptr<events::Dispatcher>> open_events(Runtime& runtime, Servic
   TRY_ASSIGN(auto dispatcher,
              events::Dispatcher::open(hub, services.objects->group_of(), &runtime.emulator.faults));
   events::add_event_routes(control.router(), *dispatcher);
-  const auto delivers_events = [&running = *dispatcher] {
-    return std::ranges::any_of(running.state().targets, [](const events::TargetState& target) {
-      return target.waiting > target.parked && target.failures == 0;
-    });
-  };
+  const auto delivers_events = [&running = *dispatcher] { return running.is_delivering(); };
   runtime.injector.add_routes(control.router(), delivers_events);
   services.queues->add_trial_routes(control.router(), delivers_events);
   events::add_event_gauges(*dispatcher, runtime.registry);

@@ -7,6 +7,7 @@
 #include "common/base/check.h"
 #include "common/base/codec/json.h"
 #include "common/gateway/faults/routes.h"
+#include "common/gateway/faults/saved_emulation.h"
 
 extern "C" int LLVMFuzzerTestOneInput(const uint8_t* data, size_t size) {
   using namespace strata;
@@ -38,6 +39,11 @@ extern "C" int LLVMFuzzerTestOneInput(const uint8_t* data, size_t size) {
     const auto response =
         entry.blocking({request, {}, entry.info.unknown}, gateway::Channel::kSocket, status);
     CHECK(response.ok() || gateway::control_status(response.error().code) < 500);
+  }
+  const faults::SavedEmulation own = faults::save_emulation(emulator);
+  CHECK(faults::restore_emulation(emulator, own).ok());
+  if (const auto saved = codec::read_json<faults::SavedEmulation>(*given); saved.ok()) {
+    (void)faults::restore_emulation(emulator, *saved);
   }
   const auto parse = [&emulator](const nlohmann::json& json) -> Result<faults::FaultRule> {
     TRY_ASSIGN(const auto spec, codec::read_json<faults::RuleSpec>(json));

@@ -72,6 +72,12 @@ size_t Faults::remove(const Choice& chosen) {
   return count;
 }
 
+void Faults::replace(FaultList rules, uint64_t last_id) {
+  const MutexLock lock(mutex_);
+  last_id_ = std::max(last_id_, last_id);
+  publish(std::move(rules));
+}
+
 std::shared_ptr<const FaultList> Faults::list() const {
   const MutexLock lock(mutex_);
   return list_;

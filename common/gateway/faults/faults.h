@@ -27,6 +27,7 @@ struct Origin {
   std::string test{};
   std::string method{};
   bool last_chunk = false;  // only the request that ends an upload
+  JSON_FIELDS(Origin, source_api, text, test, method, last_chunk)
 };
 
 // A rule with its id, and how many requests it matched and hit.
@@ -73,6 +74,8 @@ class Faults {
   [[nodiscard]] Result<FaultList> add(std::vector<Draft> drafts, const Choice& replaced = {});
   // Returns the number of rules removed.
   size_t remove(const Choice& chosen);
+  // Replaces all rules by these, which keep their ids. Later ids are above `last_id`.
+  void replace(FaultList rules, uint64_t last_id);
 
   [[nodiscard]] bool any() const noexcept { return any_.load(std::memory_order_acquire); }
   [[nodiscard]] std::shared_ptr<const FaultList> list() const;

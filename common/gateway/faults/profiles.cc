@@ -115,6 +115,19 @@ ProfileList Profiles::describe() const {
   return out;
 }
 
+ProfileList Profiles::describe_changes() const {
+  const MutexLock lock(mutex_);
+  ProfileList out{{}, now_.in_use};
+  for (const auto& [name, profile] : now_.known) {
+    const auto initial = start_.known.find(name);
+    const bool used =
+        std::ranges::count(now_.in_use, name, &ProfilesInUse::value_type::second) != 0;
+    if (!used && initial != start_.known.end() && initial->second == profile) continue;
+    out.profiles[name].json = codec::parse_json(profile->definition, codec::kJsonBytesMax).value();
+  }
+  return out;
+}
+
 ProfilesInUse Profiles::in_use() const {
   const MutexLock lock(mutex_);
   return now_.in_use;

@@ -49,6 +49,8 @@ class Profiles {
   [[nodiscard]] Duration draw(const LatencySettings& latency) noexcept;
 
   [[nodiscard]] ProfileList describe() const;
+  // The same without the initial profiles that no bucket uses.
+  [[nodiscard]] ProfileList describe_changes() const;
   [[nodiscard]] ProfilesInUse in_use() const;
 
  private:

@@ -16,6 +16,8 @@ namespace {
 
 constexpr std::string_view kClockFileHead = "strata clock 1";
 constexpr uint64_t kClockFileBytesMax = kMiB;
+constexpr uint64_t kSavedClockBytesMax = kClockFileBytesMax - kKiB;  // room for the first lines
+constexpr std::string_view kNeverMoved = "offset 0\n";
 // History limits. The oldest entries are dropped, so very old signatures age less than they should.
 constexpr size_t kAdvancesKept = 4096;
 constexpr size_t kFirstUsesKept = 10'000;
@@ -45,7 +47,7 @@ Status MovableClock::open(FileSystem& files, std::string path, std::string store
   const Result<ByteVector> bytes = read_file(files, path_, kClockFileBytesMax);
   if (!bytes.ok()) return bytes.error().code == Code::kNotFound ? Status() : bytes.error();
   std::string_view text = as_text(*bytes);
-  bool good = take_until(text, '\n') == kClockFileHead && take_until(text, ' ') == "store";
+  const bool good = take_until(text, '\n') == kClockFileHead && take_until(text, ' ') == "store";
   if (good && take_until(text, '\n') != store_) {
     log::warning(
         "clock.other_store",
@@ -53,13 +55,17 @@ Status MovableClock::open(FileSystem& files, std::string path, std::string store
     return {};
   }
   const MutexLock lock(mutex_);
-  good = good && text.starts_with("offset ") && text.ends_with('\n');
-  while (good && !text.empty()) good = take_line(take_until(text, '\n'));
-  if (good) return {};
+  if (good && take_lines(text)) return {};
   return Error(Code::kCorrupt,
                fmt::format("{} does not say how far the clock was moved: put back a copy, or "
                            "remove it to go back to the real time",
                            path_));
+}
+
+bool MovableClock::take_lines(std::string_view text) {
+  bool good = text.starts_with("offset ") && text.ends_with('\n');
+  while (good && !text.empty()) good = take_line(take_until(text, '\n'));
+  return good;
 }
 
 bool MovableClock::take_line(std::string_view line) {
@@ -80,12 +86,17 @@ bool MovableClock::take_line(std::string_view line) {
   return true;
 }
 
-std::string MovableClock::render(int64_t offset, Advance last) const {
-  std::string text = fmt::format("{}\nstore {}\noffset {}\n", kClockFileHead, store_, offset);
+Status MovableClock::store_lines(std::string_view lines) const {
+  const std::string text = fmt::format("{}\nstore {}\n{}", kClockFileHead, store_, lines);
+  return write_file_atomic(*files_, path_, as_bytes(text));
+}
+
+std::string MovableClock::render(int64_t offset, std::optional<Advance> last) const {
+  std::string text = fmt::format("offset {}\n", offset);
   for (const Advance& one : advances_) {
     text += fmt::format("advance {} {}\n", one.second, one.offset_before);
   }
-  text += fmt::format("advance {} {}\n", last.second, last.offset_before);
+  if (last) text += fmt::format("advance {} {}\n", last->second, last->offset_before);
   for (const uint64_t hash : use_order_) {
     text += fmt::format("used {} {}\n", hash, first_uses_.at(hash));
   }
@@ -137,7 +148,7 @@ Status MovableClock::advance(std::chrono::seconds by, const CatchUp& catch_up) {
   UniqueLock lock(mutex_);
   const std::string text = render(goal, record);
   lock.unlock();
-  TRY(write_file_atomic(*files_, path_, as_bytes(text)));
+  TRY(store_lines(text));
   lock.lock();
   advances_.push_back(record);
   while (advances_.size() > kAdvancesKept) advances_.pop_front();
@@ -151,16 +162,30 @@ Status MovableClock::advance(std::chrono::seconds by, const CatchUp& catch_up) {
 }
 
 Status MovableClock::start_over() {
-  const MutexLock one_at_a_time(advancing_);
-  if (offset().count() > 0) {
-    const std::string text = fmt::format("{}\nstore {}\noffset 0\n", kClockFileHead, store_);
-    TRY(write_file_atomic(*files_, path_, as_bytes(text)));
-  }
+  return restore(kNeverMoved);
+}
+
+std::string MovableClock::save() const {
   const MutexLock lock(mutex_);
-  offset_.store(0, std::memory_order_release);
+  return render(offset().count(), std::nullopt);
+}
+
+Status MovableClock::check_saved(std::string_view saved) const {
+  MovableClock scratch(real_);
+  const MutexLock lock(scratch.mutex_);
+  if (saved.size() <= kSavedClockBytesMax && scratch.take_lines(saved)) return {};
+  return Error(Code::kCorrupt, "the saved clock cannot be read");
+}
+
+Status MovableClock::restore(std::string_view saved) {
+  TRY(check_saved(saved));
+  const MutexLock one_at_a_time(advancing_);
+  if (offset().count() > 0 || saved != kNeverMoved) TRY(store_lines(saved));
+  const MutexLock lock(mutex_);
   advances_.clear();
   first_uses_.clear();
   use_order_.clear();
+  (void)take_lines(saved);
   return {};
 }
 

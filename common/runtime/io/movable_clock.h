@@ -56,6 +56,12 @@ class MovableClock final : public Clock {
   [[nodiscard]] Status advance(std::chrono::seconds by, const CatchUp& catch_up);
   // Resets to the real time. Allowed only when no data dated by this clock remains.
   [[nodiscard]] Status start_over();
+  // The offset and its history, for restore() on any clock.
+  [[nodiscard]] std::string save() const;
+  // kCorrupt for a text that restore() would refuse.
+  [[nodiscard]] Status check_saved(std::string_view saved) const;
+  // Durable. Allowed only when all data is replaced by that of the time of save().
+  [[nodiscard]] Status restore(std::string_view saved);
 
  private:
   struct Advance {
@@ -63,7 +69,10 @@ class MovableClock final : public Clock {
     int64_t offset_before = 0;  // seconds
   };
   [[nodiscard]] bool take_line(std::string_view line) REQUIRES(mutex_);
-  [[nodiscard]] std::string render(int64_t offset, Advance last) const REQUIRES(mutex_);
+  [[nodiscard]] bool take_lines(std::string_view text) REQUIRES(mutex_);
+  [[nodiscard]] std::string render(int64_t offset, std::optional<Advance> last) const
+      REQUIRES(mutex_);
+  [[nodiscard]] Status store_lines(std::string_view lines) const;
   [[nodiscard]] int64_t offset_at_first_use(uint64_t signature, int64_t offset) const
       REQUIRES(mutex_);
 

@@ -51,6 +51,15 @@ std::optional<JobStatus> Jobs::find_running(const std::string& what) const {
   return std::nullopt;
 }
 
+Status Jobs::check_idle() const {
+  const MutexLock lock(mutex_);
+  for (const auto& [id, job] : jobs_) {
+    if (!job.end)
+      return Error(Code::kBusy, "the job '" + job.what + "' is running; wait for its end");
+  }
+  return {};
+}
+
 JobStatus Jobs::status_of(const Job& job) const {
   JobStatus out;
   out.id = job.id;

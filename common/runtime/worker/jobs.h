@@ -58,6 +58,8 @@ class Jobs {
   [[nodiscard]] Result<uint64_t> begin(std::string what, Work work);
   [[nodiscard]] Result<JobStatus> show(uint64_t id) const;
   [[nodiscard]] std::optional<JobStatus> find_running(const std::string& what) const;
+  // kBusy, naming a job, unless all have ended.
+  [[nodiscard]] Status check_idle() const;
   // The job fails soon afterwards.
   [[nodiscard]] Status cancel(uint64_t id);
   // Cancels all, waits for them and forgets them. Others may begin meanwhile.

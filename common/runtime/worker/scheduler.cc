@@ -19,6 +19,7 @@ struct Scheduler::Slot {
   const uint64_t default_rate;
   bool rate_is_default GUARDED_BY(&Scheduler::mutex_);
   Schedule schedule GUARDED_BY(&Scheduler::mutex_);
+  bool stepping GUARDED_BY(&Scheduler::mutex_) = false;
   bool ended GUARDED_BY(&Scheduler::mutex_) = false;
   std::thread thread;  // by the thread that starts and stops
 };
@@ -73,7 +74,7 @@ void Scheduler::work(Slot& slot) {
   while (!stopping_) {
     const std::optional<SteadyTime> due = slot.schedule.due();
     const SteadyTime now = clock_.steady_now();
-    if (!due) {
+    if (!due || held_) {
       changed_.wait(lock);
       continue;
     }
@@ -82,6 +83,7 @@ void Scheduler::work(Slot& slot) {
       continue;
     }
     slot.schedule.step_begins();
+    slot.stepping = true;
     lock.unlock();
     const Result<Step> step = slot.worker.step();
     if (!step.ok()) {
@@ -90,6 +92,8 @@ void Scheduler::work(Slot& slot) {
     }
     lock.lock();
     slot.schedule.step_ended(step, clock_.steady_now());
+    slot.stepping = false;
+    if (held_) changed_.notify_all();
   }
   slot.ended = true;
   changed_.notify_all();
@@ -212,11 +216,45 @@ void Scheduler::clock_moved() {
 }
 
 Status Scheduler::use_defaults() {
-  for (const WorkerStatus& one : list()) {
-    if (one.state == State::kPaused) TRY(resume(one.name));
-    if (!one.rate_is_default) TRY(set_rate(one.name, std::nullopt));
+  return use_settings({});
+}
+
+SettingsByName Scheduler::all_settings() const {
+  const MutexLock lock(mutex_);
+  SettingsByName all;
+  for (const std::unique_ptr<Slot>& slot : slots_) {
+    Settings& settings = all[std::string(slot->worker.name())];
+    settings.paused = slot->schedule.paused();
+    if (!slot->rate_is_default) settings.rate = slot->schedule.rate();
+  }
+  return all;
+}
+
+Status Scheduler::use_settings(const SettingsByName& wanted) {
+  for (const auto& [name, present] : all_settings()) {
+    const auto found = wanted.find(name);
+    const Settings next = found == wanted.end() ? Settings{} : found->second;
+    if (next != present) TRY(change(name, [&next](Settings& settings) { settings = next; }));
   }
   return {};
+}
+
+Status Scheduler::between_steps(Duration patience, const std::function<Status()>& task) {
+  const Deadline deadline = Deadline::after(patience);
+  Status done;
+  UniqueLock lock(mutex_);
+  held_ = true;
+  for (const std::unique_ptr<Slot>& slot : slots_) {
+    const auto rests = [&]() REQUIRES(mutex_) { return !slot->stepping; };
+    if (changed_.wait_until(lock, deadline.when(), rests)) continue;
+    done = Error(Code::kBusy, fmt::format("the worker {} is busy; try again", slot->worker.name()));
+  }
+  lock.unlock();
+  if (done.ok()) done = task();
+  lock.lock();
+  held_ = false;
+  changed_.notify_all();
+  return done;
 }
 
 }  // namespace strata::worker

@@ -75,6 +75,12 @@ class Scheduler {
   [[nodiscard]] Status set_rate(std::string_view name, std::optional<uint64_t> rate);
   // Resumes all workers and restores their default rates.
   [[nodiscard]] Status use_defaults();
+  [[nodiscard]] SettingsByName all_settings() const;
+  // Workers that `wanted` lacks get their defaults. Names of no worker have no effect.
+  [[nodiscard]] Status use_settings(const SettingsByName& wanted);
+  // Calls `task` while no worker is in a step. kBusy, naming the worker, if a step is still running
+  // after `patience`. One call at a time.
+  [[nodiscard]] Status between_steps(Duration patience, const std::function<Status()>& task);
 
   // Call after moving the clock manually: every thread reads it again.
   void clock_moved();
@@ -95,6 +101,7 @@ class Scheduler {
   mutable Mutex mutex_;
   std::condition_variable changed_;
   bool stopping_ GUARDED_BY(mutex_) = false;
+  bool held_ GUARDED_BY(mutex_) = false;      // by between_steps()
   bool started_ = false;                      // by the thread that starts
   std::vector<std::unique_ptr<Slot>> slots_;  // fixed once started
 };

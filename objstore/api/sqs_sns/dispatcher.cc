@@ -52,6 +52,7 @@ Status Dispatcher::start() {
 }
 
 void Dispatcher::start_scanning() {
+  scans_ = true;
   thread_->loop().post([this] {
     on_loop_.check();
     async::spawn(tasks_, scan_periodically());
@@ -66,12 +67,37 @@ void Dispatcher::stop() {
   thread_->loop().post([this, empty] {
     on_loop_.check();
     tasks_.close();
-    for (async::Timer* const timer : resting_) {
-      async::EventLoop::current().set_timer(*timer, Deadline::after(Duration(0)));
-    }
+    end_rests();
     signal_when_empty(tasks_, empty);
   });
   is_empty.wait();
+}
+
+void Dispatcher::pause() {
+  const auto empty = std::make_shared<std::promise<void>>();
+  const std::future<void> is_empty = empty->get_future();
+  thread_->loop().post([this, empty] {
+    on_loop_.check();
+    paused_ = true;
+    end_rests();
+    signal_when_empty(tasks_, empty);
+  });
+  is_empty.wait();
+}
+
+void Dispatcher::resume() {
+  scan_all_next();
+  thread_->loop().post([this] {
+    on_loop_.check();
+    paused_ = false;
+  });
+  if (scans_) start_scanning();
+}
+
+void Dispatcher::end_rests() {
+  for (async::Timer* const timer : resting_) {
+    async::EventLoop::current().set_timer(*timer, Deadline::after(Duration(0)));
+  }
 }
 
 void Dispatcher::schedule(const std::string& queue_id) {
@@ -82,7 +108,7 @@ void Dispatcher::schedule(const std::string& queue_id) {
 }
 
 async::Task<void> Dispatcher::rest(Duration length) {
-  if (tasks_.closed()) co_return;
+  if (is_halted()) co_return;
   async::SleepAwaiter sleep(Deadline::after(length));
   resting_.insert(&sleep);
   co_await sleep;
@@ -94,7 +120,7 @@ async::Task<Status> Dispatcher::make_round() {
   const std::string resume = all ? "" : scanned_to_;
   size_t left = all ? SIZE_MAX : kQueuesPerRound;
   std::string after;
-  while (!tasks_.closed()) {
+  while (!is_halted()) {
     CO_TRY_ASSIGN(const std::vector<std::string> names, co_await deps_.message_store.names(after));
     if (names.empty()) break;
     for (const std::string& queue_id : names) {
@@ -104,7 +130,7 @@ async::Task<Status> Dispatcher::make_round() {
       } else if (queue_id <= resume) {
         after = resume;
         break;
-      } else if (!tasks_.closed() && !at_work_.contains(queue_id)) {
+      } else if (!is_halted() && !at_work_.contains(queue_id)) {
         // One queue at a time, so that the scan barely competes with requests.
         const Result<bool> more = co_await step(queue_id, 0);
         if (more.ok() && *more) begin_work(queue_id);
@@ -118,7 +144,7 @@ async::Task<Status> Dispatcher::make_round() {
 }
 
 async::Task<void> Dispatcher::scan_periodically() {
-  while (!tasks_.closed()) {
+  while (!is_halted()) {
     Status made = co_await make_round();
     if (made.ok() && deps_.rules.waits_after_deletion) made = co_await deps_.deletions.expire();
     if (!made.ok()) log::debug("queues.round", {{"error", made.error().message}});
@@ -127,14 +153,14 @@ async::Task<void> Dispatcher::scan_periodically() {
 }
 
 void Dispatcher::begin_work(const std::string& queue_id) {
-  if (tasks_.closed() || !at_work_.insert_or_assign(queue_id, true).second) return;
+  if (is_halted() || !at_work_.insert_or_assign(queue_id, true).second) return;
   async::spawn(tasks_, work_on(queue_id));
 }
 
 async::Task<void> Dispatcher::work_on(std::string queue_id) {
   Backoff retry(kFirstRetry, kLastRetry);
   size_t posts = 1;
-  while (!tasks_.closed() && std::exchange(at_work_[queue_id], false)) {
+  while (!is_halted() && std::exchange(at_work_[queue_id], false)) {
     const Result<bool> more = co_await step(queue_id, posts);
     if (!more.ok() || *more) at_work_[queue_id] = true;
     posts = more.ok() ? kPostsAtOnce : 1;
@@ -143,7 +169,7 @@ async::Task<void> Dispatcher::work_on(std::string queue_id) {
       continue;
     }
     const Duration wait = retry.next();
-    if (wait == kFirstRetry && !tasks_.closed()) {
+    if (wait == kFirstRetry && !is_halted()) {
       log::warning("queues.retrying", {{"for", queue_id}, {"error", more.error().message}});
     }
     co_await rest(wait);
@@ -190,7 +216,7 @@ async::Task<Status> Dispatcher::run_move_task(const Resource& queue) {
   for (bool goes_on = true; goes_on;) {
     co_await rest(pause_before_step(task));
     const async::KeyMutex::Guard guard = co_await moving_.lock(queue.arn);
-    if (tasks_.closed() || (*lease != nullptr && !(*lease)->held())) break;
+    if (is_halted() || (*lease != nullptr && !(*lease)->held())) break;
     CO_TRY_ASSIGN(goes_on, co_await mover.step(queue.arn, task.id));
   }
   co_return Status();

@@ -35,6 +35,10 @@ class Dispatcher {
   void schedule(const std::string& queue_id);
   // Makes the next periodic scan visit all queues, as the first does.
   void scan_all_next() { scan_all_ = true; }
+  // pause() blocks until the steps and posts under way have ended. resume() begins a scan of all
+  // queues, which finds the work that was put aside.
+  void pause();
+  void resume();
 
  private:
   // The periodic scan. It also finds work left by a crash or by a peer.
@@ -51,13 +55,17 @@ class Dispatcher {
   [[nodiscard]] async::Task<Result<bool>> post_some(Subscriber subscriber, std::string key_id,
                                                     size_t posts) REQUIRES(on_loop_);
   [[nodiscard]] async::Task<void> rest(Duration length) REQUIRES(on_loop_);
+  void end_rests() REQUIRES(on_loop_);
+  [[nodiscard]] bool is_halted() const REQUIRES(on_loop_) { return paused_ || tasks_.closed(); }
 
   const Deps& deps_;
   http_client::HttpClient http_client_;  // its own, so that dead subscribers hold up no webhook
   async::KeyMutex moving_{4};            // bounds the memory of move tasks
   bool running_ = false;
+  bool scans_ = false;
   std::atomic<bool> scan_all_{true};
   ThreadChecker on_loop_;
+  bool paused_ GUARDED_BY(on_loop_) = false;
   std::string scanned_to_ GUARDED_BY(on_loop_);  // the last SQS queue id visited
   async::TaskGroup tasks_ GUARDED_BY(on_loop_);
   std::set<async::Timer*> resting_ GUARDED_BY(on_loop_);

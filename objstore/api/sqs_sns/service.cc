@@ -109,6 +109,20 @@ async::Task<Status> Service::wipe() {
   co_return Status();
 }
 
+Status Service::pause_for(const std::function<Status()>& task) {
+  impl_->dispatcher.pause();
+  Status done = task();
+  impl_->dispatcher.resume();
+  return done;
+}
+
+async::Task<Status> Service::forget_rows() {
+  const Deps& deps = impl_->deps;
+  deps.message_store.forget_states();
+  co_await deps.signer.forget_stored();
+  co_return Status();
+}
+
 void Service::stop() {
   impl_->dispatcher.stop();
 }

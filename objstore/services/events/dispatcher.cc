@@ -239,17 +239,32 @@ async::Task<void> Dispatcher::end_queues() {
   }
 }
 
-Status Dispatcher::reset(const std::function<Status()>& wipe) {
+Status Dispatcher::pause_for(const std::function<Status()>& task) {
   hub_.outbox.set_wake(nullptr);
   run_and_wait([this] { return end_queues(); });
-  Status wiped = wipe();
-  if (wiped.ok()) {
+  Status done = task();
+  if (begun_) listen_to_outbox();
+  return done;
+}
+
+Status Dispatcher::reset(const std::function<Status()>& wipe) {
+  return pause_for([&]() -> Status {
+    TRY(wipe());
     hub_.outbox.forget();
     const MutexLock lock(mutex_);
     failing_.clear();
-  }
-  if (begun_) listen_to_outbox();
-  return wiped;
+    return {};
+  });
+}
+
+void Dispatcher::recount() {
+  run_and_wait([this] { return count(); });
+}
+
+bool Dispatcher::is_delivering() {
+  return std::ranges::any_of(state().targets, [](const TargetState& target) {
+    return target.waiting > target.parked && target.failures == 0;
+  });
 }
 
 void Dispatcher::delivered(size_t events) {

@@ -76,6 +76,12 @@ class Dispatcher final : DeliveryObserver {
   // Calls `wipe`, which deletes all rows, while nothing is delivered. Deliveries in flight end
   // first.
   [[nodiscard]] Status reset(const std::function<Status()>& wipe);
+  // The same for a `task` that leaves the rows as they are. Call recount() after it.
+  [[nodiscard]] Status pause_for(const std::function<Status()>& task);
+  // Makes all stored rows due: those of a restored state, and those that a pause has put aside.
+  void recount();
+  // Whether a target that works has events pending.
+  [[nodiscard]] bool is_delivering();
 
   [[nodiscard]] Result<ParkedList> parked(const ParkedQuery& query);
   // The filter names a target or an id. kNotFound if nothing matches. A retry covers whole keys, to

@@ -35,6 +35,11 @@ async::Task<Result<MessageSigner::Signed>> MessageSigner::sign(std::string text,
   co_return std::move(made);
 }
 
+async::Task<void> MessageSigner::forget_stored() {
+  const async::KeyMutex::Guard alone = co_await preparing_.lock("");
+  stored_id_.clear();
+}
+
 async::Task<Status> MessageSigner::wipe() {
   const async::KeyMutex::Guard alone = co_await preparing_.lock("");
   stored_id_.clear();

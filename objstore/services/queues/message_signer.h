@@ -33,6 +33,8 @@ class MessageSigner {
   }
   // Removes the certificates. The key stays, so that a reset does not cost a new one.
   [[nodiscard]] async::Task<Status> wipe();
+  // The next signature stores its certificate again.
+  [[nodiscard]] async::Task<void> forget_stored();
 
  private:
   // Makes the key and stores its certificate, unless that is done. Returns the certificate's id.

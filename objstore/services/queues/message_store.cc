@@ -152,6 +152,11 @@ async::Task<Result<QueueState>> MessageStore::read_state(std::string queue_id) {
   co_return std::move(state);
 }
 
+void MessageStore::forget_states() {
+  const MutexLock lock(states_mutex_);
+  states_.clear();
+}
+
 void MessageStore::keep_state(const std::string& queue_id, QueueState state) {
   const MutexLock lock(states_mutex_);
   states_.erase(queue_id);

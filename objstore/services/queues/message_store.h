@@ -102,6 +102,8 @@ class MessageStore {
   [[nodiscard]] Waiters& waiters() noexcept { return waiters_; }
   // When that waiter has to read the queue again, even if it is not woken.
   [[nodiscard]] async::Task<Result<Deadline>> next_check(std::string queue_id);
+  // Drops the cached counts, after the rows were replaced.
+  void forget_states();
 
  private:
   using Step = std::function<async::Task<Status>(QueueTransaction&)>;
