@@ -49,6 +49,7 @@
 namespace strata::volume {
 
 class ServedImage;
+struct Metadata;
 
 inline constexpr size_t kNameBytesMax = 64;
 inline constexpr size_t kVolumesMax = 10'000;
@@ -232,6 +233,10 @@ class Catalog final : public device::ExportTable {
   // if it has no stable identity.
   [[nodiscard]] Result<VolumeInfo> create(std::string_view name, uint64_t size_bytes,
                                           const CreateOptions& options = {});
+  // Brings back a volume with its own image, under its old id and date. image: as in CreateOptions,
+  // but with the bytes as they are stored, so it is not encrypted again.
+  [[nodiscard]] Status put_back(const Metadata& metadata, const std::string& image,
+                                const std::vector<SeedFile>& seeds);
   [[nodiscard]] Result<VolumeInfo> show(std::string_view name) const;
   // By the first digits of its id.
   [[nodiscard]] std::optional<VolumeInfo> find(const std::string& id) const;

@@ -69,6 +69,15 @@ Result<VolumeInfo> Catalog::create(std::string_view name, uint64_t size_bytes,
              : impl_->add_on_image(std::move(metadata), options);
 }
 
+Status Catalog::put_back(const Metadata& metadata, const std::string& image,
+                         const std::vector<SeedFile>& seeds) {
+  CHECK(!metadata.device && image.starts_with(kIncomingImage), "it needs an image of its own");
+  TRY_ASSIGN(const auto turn, impl_->begin_change());
+  const MutexLock change(impl_->change);
+  TRY(impl_->add(metadata, {.seeds = seeds, .image = image}));
+  return {};
+}
+
 Status Catalog::check_capacity() const {
   return impl_->check_capacity();
 }

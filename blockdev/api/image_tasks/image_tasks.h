@@ -74,6 +74,8 @@ class ImageTasks {
   void stop();
   // Ends the running tasks, before a reset empties the store.
   [[nodiscard]] Status clear();
+  // kBusy while a task runs on this server.
+  [[nodiscard]] Status check_idle() const { return running_.check_idle(); }
 
   // Starts a task and fills in its missing members. Access to the file must already be checked.
   // kBusy when too many are running.

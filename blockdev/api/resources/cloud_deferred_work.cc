@@ -42,6 +42,10 @@ bool is_retryable_create(const Error& error) {
 
 void CloudVolumes::start() {
   hosts_.start();
+  find_deferred_work();
+}
+
+void CloudVolumes::find_deferred_work() {
   retries_.add(kSurvey);
 }
 

@@ -108,8 +108,9 @@ class CloudVolumes {
   void start();
   // Call it before the services in CloudDeps stop.
   void stop();
-  // Gives up those deletions and copies: all volumes are about to be removed.
+  // Gives up those deletions and copies, until find_deferred_work() reads them from the records.
   void cancel_deferred_work() { retries_.clear(); }
+  void find_deferred_work();
 
   // Sorted by id.
   [[nodiscard]] Result<std::vector<CloudVolume>> list(const std::string& account);

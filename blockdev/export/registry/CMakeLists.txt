@@ -1,4 +1,4 @@
 strata_library(blockdev_export_registry DEPS blockdev_device_memory common_runtime_async blockdev_export_vhost_user
   blockdev_export_ublk blockdev_volume_snapshot blockdev_volume_snapshot_repository blockdev_volume blockdev_device
   common_base_metrics common_runtime_records common_runtime_io common_base_codec common_base
-  nlohmann_json::nlohmann_json fmt::fmt common_runtime_worker)
+  nlohmann_json::nlohmann_json fmt::fmt common_runtime_worker common_base_digest)

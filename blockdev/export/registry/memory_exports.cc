@@ -59,7 +59,7 @@ Result<std::unique_ptr<device::ExportLease>> MemoryExports::lease_for(std::strin
 }
 
 Status MemoryExports::zero() {
-  if (leased_.use_count() > 1) return Error(Code::kConflict, "a volume in memory has a client");
+  if (has_clients()) return Error(Code::kConflict, "a volume in memory has a client");
   for (const auto& [name, device] : devices_) device->zero();
   return {};
 }

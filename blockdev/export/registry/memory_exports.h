@@ -33,11 +33,14 @@ class MemoryExports final : public device::ExportTable {
   }
   // Zeroes all RAM disks. kConflict while any has a client.
   [[nodiscard]] Status zero();
+  [[nodiscard]] bool has_clients() const noexcept { return leased_.use_count() > 1; }
+  using Devices = std::map<std::string, std::unique_ptr<device::MemoryDevice>, std::less<>>;
+  [[nodiscard]] const Devices& devices() const noexcept { return devices_; }
 
  private:
   explicit MemoryExports(device::ExportTable& others) : others_(others) {}
   device::ExportTable& others_;
-  std::map<std::string, std::unique_ptr<device::MemoryDevice>, std::less<>> devices_;
+  Devices devices_;
   // Each lease holds a copy, so the use count shows whether there are clients.
   const std::shared_ptr<const bool> leased_ = std::make_shared<const bool>(true);
 };

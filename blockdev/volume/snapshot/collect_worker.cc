@@ -32,6 +32,7 @@ void CollectWorker::look_for_work() {
 }
 
 Result<bool> CollectWorker::step_pass() {
+  if (marks_stale_.exchange(false)) collector_.reset();
   if (!collector_) {
     TRY_ASSIGN(Repository * repository, repositories_.prepare(*pass_));
     // The garbage of deleted volumes is counted by Repository::flag_garbage().

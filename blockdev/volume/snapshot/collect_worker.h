@@ -36,6 +36,8 @@ class CollectWorker final : public worker::Worker {
   [[nodiscard]] Result<worker::Step> step() override;
   void begin() override { begun_.store(true); }
   [[nodiscard]] worker::Progress progress() const override;
+  // The next step begins the current pass again: its marks are those of other snapshots.
+  void forget_marks() noexcept { marks_stale_.store(true); }
 
  private:
   void look_for_work() REQUIRES(thread_);
@@ -46,6 +48,7 @@ class CollectWorker final : public worker::Worker {
   const io::Clock& clock_;
   const Repositories repositories_;
   std::atomic<bool> begun_{false};
+  std::atomic<bool> marks_stale_{false};
   ThreadChecker thread_;  // the worker's
   SteadyTime own_due_ GUARDED_BY(thread_){};
   std::optional<CollectQueue::Pass> pass_ GUARDED_BY(thread_);

@@ -163,6 +163,7 @@ void SnapshotService::forget_summaries() {
 
 Status SnapshotService::forget_own() {
   queue_.forget_own();
+  collector_.forget_marks();
   TRY_ASSIGN(Repository * own, repository(std::string(kOwnLocation)));
   own->store().forget_names();
   const MutexLock lock(mutex_);

@@ -7,6 +7,7 @@
 
 #include "common/base/check.h"
 #include "common/base/log.h"
+#include "common/base/parse.h"
 
 namespace strata::snapshot {
 namespace {
@@ -120,6 +121,35 @@ Status VolumeState::load_origin() {
   TRY_ASSIGN(hydration_, BitmapFile::open(files_, path(kHydration),
                                           {BitmapKind::kHydration, tracking_.volume_id, 0}));
   return {};
+}
+
+Result<std::vector<volume::SeedFile>> VolumeState::seeds_of_copy(io::FileSystem& files,
+                                                                 const std::string& folder) {
+  constexpr uint64_t kChangesBytesMax = Bitmap::kBits / 4;  // twice its bits, for the pages' heads
+  std::vector<volume::SeedFile> seeds;
+  TRY_ASSIGN(Tracking tracking, read_tracking(files, folder));
+  if (tracking.volume_id.empty()) return seeds;
+  tracking.origin.reset();
+  const std::string text = encode_tracking(tracking);
+  const Bytes encoded = as_bytes(text);
+  seeds.push_back({std::string(kTracking), ByteVector(encoded.begin(), encoded.end())});
+  for (const uint64_t generation : tracking.changes) {
+    const std::string name = changes_name(generation);
+    TRY_ASSIGN(ByteVector bits,
+               io::read_file(files, io::join_path(folder, name), kChangesBytesMax));
+    seeds.push_back({name, std::move(bits)});
+  }
+  return seeds;
+}
+
+bool VolumeState::is_seed_of_copy(const volume::SeedFile& seed, const std::string& volume_id) {
+  if (seed.name.starts_with(kChanges)) {
+    const std::optional<uint64_t> generation = parse_u64(seed.name.substr(kChanges.size()));
+    return generation && seed.name == changes_name(*generation);
+  }
+  const Result<Tracking> tracking = decode_tracking(seed.bytes);
+  return seed.name == kTracking && tracking.ok() && tracking->volume_id == volume_id &&
+         !tracking->origin;
 }
 
 std::vector<volume::SeedFile> VolumeState::restored(const std::string& volume_id,

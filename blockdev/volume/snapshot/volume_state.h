@@ -46,6 +46,12 @@ class VolumeState {
                                                               const repository::Manifest& manifest,
                                                               const std::string& location,
                                                               bool reencrypted = false);
+  // The seed files of a copy of the volume that has all data in its image, and the same base.
+  [[nodiscard]] static Result<std::vector<volume::SeedFile>> seeds_of_copy(
+      io::FileSystem& files, const std::string& folder);
+  // Whether seeds_of_copy() could have returned this file.
+  [[nodiscard]] static bool is_seed_of_copy(const volume::SeedFile& seed,
+                                            const std::string& volume_id);
 
   [[nodiscard]] const Tracking& tracking() const noexcept { return tracking_; }
   // Whether writes must be marked before they are made.
