@@ -38,7 +38,7 @@ constexpr auto kCommands = std::to_array<AddCommand>({
     add_cost_command,     add_reset_command,      add_clock_command,
     add_fault_command,    add_profile_command,    add_watch_command,
     add_events_command,   add_operations_command, add_version_command,
-    add_session_command,
+    add_session_command,  add_state_command,
 });
 
 constexpr const char* kProgramDescription =

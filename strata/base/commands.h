@@ -38,6 +38,7 @@ void add_instance_command(CLI::App& program, CommandAction& chosen);
 void add_drive_command(CLI::App& program, CommandAction& chosen);
 void add_move_command(CLI::App& program, CommandAction& chosen);
 void add_reset_command(CLI::App& program, CommandAction& chosen);
+void add_state_command(CLI::App& program, CommandAction& chosen);
 void add_fault_command(CLI::App& program, CommandAction& chosen);
 void add_operations_command(CLI::App& program, CommandAction& chosen);
 void add_profile_command(CLI::App& program, CommandAction& chosen);

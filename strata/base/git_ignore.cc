@@ -28,7 +28,7 @@ constexpr auto kServersNames = std::to_array<std::string_view>({
     "image-tasks.json", "init.done", "init.sock", "instances.json*", "keys", "keys.lock",
     "nbd.sock", "reset.begun", "self-signed.crt", "self-signed.key", "server.id", "server.lock",
     "server.pid", "snapshot-gc", "snapshot-uploads", "testing", "ublk.json", "vhost-user.json",
-    "volumes", "volumes.known", "workers"});
+    "state-volumes", "states", "volumes", "volumes.known", "workers"});
 // clang-format on
 
 // The pattern that matches a path inside the folder and no other; empty for one outside.

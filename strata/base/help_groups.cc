@@ -22,7 +22,7 @@ constexpr auto kCommandGroups = std::to_array<HelpGroup>({
     {"Run a server", "serve exec env status health stop"},
     {"Buckets and access", "bucket watch events account user session explain-access key"},
     {"Block volumes", "volume snapshot instance"},
-    {"Test a program", "fault-test crash-test fault profile trace clock reset"},
+    {"Test a program", "fault-test crash-test fault profile trace clock reset state"},
     {"Choose storage", "compare cost durability"},
     {"Maintain the data", "drive scrub verify worker inspect move"},
     {"Stand in for another server", "server azurite fake-gcs-server"},

@@ -272,6 +272,19 @@ Status BlockServer::make_volumes(const ServeOptions& options) {
   return {};
 }
 
+exports::SavedVolumeDeps BlockServer::saved_volume_deps(const ServeOptions& options) {
+  return {deps_.files,
+          *catalog_,
+          *snapshots_,
+          *instances_,
+          *ublk_,
+          *vhost_,
+          *all_exports_,
+          *power_,
+          volumes_path(options.data),
+          io::join_path(options.data, "state-volumes")};
+}
+
 void BlockServer::disconnect(const std::string& volume) {
   if (server_) server_->disconnect(volume);
 }

@@ -12,6 +12,7 @@
 #include "blockdev/export/registry/instances.h"
 #include "blockdev/export/registry/memory_exports.h"
 #include "blockdev/export/registry/power_cuts.h"
+#include "blockdev/export/registry/saved_volumes.h"
 #include "blockdev/export/registry/snapshot_exports.h"
 #include "blockdev/export/registry/ublk_devices.h"
 #include "blockdev/export/registry/vhost_exports.h"
@@ -71,6 +72,7 @@ class BlockServer {
   // For a reset: wipe() removes all volumes, and make_volumes() recreates the configured ones.
   [[nodiscard]] Status wipe();
   [[nodiscard]] Status make_volumes(const ServeOptions& options);
+  [[nodiscard]] exports::SavedVolumeDeps saved_volume_deps(const ServeOptions& options);
 
   [[nodiscard]] volume::Catalog& catalog() noexcept { return *catalog_; }
   [[nodiscard]] exports::VolumeService volumes() noexcept {

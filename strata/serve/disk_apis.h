@@ -40,6 +40,10 @@ class DiskApis {
     return tasks_->clear();
   }
   void forget();
+  // For saved states.
+  [[nodiscard]] Status check_no_task_runs() const { return tasks_->check_idle(); }
+  void pause_deferred_work() { volumes_.cancel_deferred_work(); }
+  void resume_deferred_work() { volumes_.find_deferred_work(); }
 
   // As CloudImages::lock_if_unused, by the id in the repository. kConflict if an image uses it.
   [[nodiscard]] Result<std::unique_ptr<worker::PeerLock>> lock_if_unused(

@@ -75,6 +75,8 @@ Status Server::open_control() {
   TRY_ASSIGN(dispatcher_, open_events(runtime_, services_, *control_));
   reset_ = std::make_unique<ServerReset>(runtime_, services_, testing_, *dispatcher_);
   control_->router().add(routes::kReset, [this] { return reset_->reset(); });
+  states_ = std::make_unique<ServerStates>(services_, *reset_, *dispatcher_);
+  states_->add_routes(control_->router());
   add_emulator_routes(control_->router(), runtime_, *reset_, testing_,
                       [this] { announce_ready(); });
   return {};
@@ -88,7 +90,8 @@ Status Server::bind_and_serve() {
   TRY(services_.blocks->listen(options_));
   TRY(endpoints_->bind_defaults());
   if (services_.move->notice().empty()) {
-    if (const Status set_up = reset_->set_up(); !set_up.ok()) return blame_option(set_up.error());
+    const Status set_up = states_->finish_restore() ? Status() : reset_->set_up();
+    if (!set_up.ok()) return blame_option(set_up.error());
     warn_about_stored_conflicts(options_, runtime_.credentials, services_.access_deps());
   }
   // Only now is it known whether the data has moved away, and --init or a reset is complete.

@@ -10,6 +10,7 @@
 #include "strata/serve/runtime.h"
 #include "strata/serve/server_health.h"
 #include "strata/serve/server_reset.h"
+#include "strata/serve/server_states.h"
 #include "strata/serve/services.h"
 #include "strata/serve/testing_mark.h"
 
@@ -50,6 +51,7 @@ class Server {
   Services services_{runtime_};
   ServerHealth health_{runtime_, services_};
   std::unique_ptr<ServerReset> reset_;
+  std::unique_ptr<ServerStates> states_;
   std::unique_ptr<ControlApi> control_;
   std::unique_ptr<HttpEndpoints> endpoints_;
   std::unique_ptr<events::Dispatcher> dispatcher_;  // after its targets

@@ -10,26 +10,60 @@ namespace strata::app {
 namespace {
 
 // This file exists in the data folder during a reset. A start that finds it finishes the reset.
+// During a restore it has a line with the name of the state.
 constexpr std::string_view kResetBegunFile = "reset.begun";
 
 }  // namespace
 
-Result<routes::ResetResult> ServerReset::reset(bool with_init) {
+Status ServerReset::guarded(const Task& task) {
   TRY(testing_.check());
   if (std::string moved = services_.move->notice(); !moved.empty())
     return Error(Code::kConflict, moved);
   const MutexLock one_at_a_time(resetting_);
   if (runtime_.draining.load(std::memory_order_acquire))
     return Error(Code::kClosed, "the server stops");
+  return task();
+}
+
+Status ServerReset::without_clients(const Task& task) {
   // First, since only this step may refuse: a volume in use on this host is not detached.
   TRY(services_.disk_apis->detach_from_host());
   runtime_.emulator.reset();  // first, so that stalled requests end
   runtime_.injector.drop_late_write();
   services_.queues->end_long_polls();
   TRY(runtime_.barrier.close());
-  const Status done = wipe_and_set_up(with_init);
+  Status done = task();
   runtime_.barrier.open();
-  if (!done.ok()) return done.error().with_context("the reset is not complete; ask for it again");
+  return done;
+}
+
+Status ServerReset::recorded(const std::string& state, const Task& task) {
+  const std::string begun = io::join_path(options_.data, kResetBegunFile);
+  TRY_ASSIGN(const auto file,
+             runtime_.files.open(begun, {.write = true, .create = true, .truncate = true}));
+  // The name is not flushed: if a power cut loses it, the next start resets.
+  if (!state.empty()) TRY(file->write_at(0, as_bytes(state + '\n')));
+  TRY(runtime_.files.sync_directory(options_.data));
+  TRY(task());
+  TRY(runtime_.files.remove_file(begun));
+  return runtime_.files.sync_directory(options_.data);
+}
+
+std::optional<std::string> ServerReset::unfinished() const {
+  const std::string begun = io::join_path(options_.data, kResetBegunFile);
+  if (!testing_.is_set() || !runtime_.files.info(begun).ok()) return std::nullopt;
+  const Result<ByteVector> line = io::read_file(runtime_.files, begun, kKiB);
+  if (!line.ok() || !as_text(*line).ends_with('\n')) return "";
+  return std::string(as_text(*line).substr(0, line->size() - 1));
+}
+
+Result<routes::ResetResult> ServerReset::reset(bool with_init) {
+  const Task wipe = [&]() -> Status {
+    const Status done = recorded("", [&] { return wipe_and_set_up(with_init); });
+    if (done.ok()) return {};
+    return done.error().with_context("the reset is not complete; ask for it again");
+  };
+  TRY(guarded([&] { return without_clients(wipe); }));
   log::info("reset.done");
   return routes::ResetResult();
 }
@@ -44,9 +78,6 @@ Result<routes::ResetResult> ServerReset::reseed() {
 }
 
 Status ServerReset::wipe_and_set_up(bool with_init) {
-  const std::string begun = io::join_path(options_.data, kResetBegunFile);
-  TRY(runtime_.files.open(begun, {.write = true, .create = true}));
-  TRY(runtime_.files.sync_directory(options_.data));
   TRY(services_.disk_apis->end_tasks());
   TRY(services_.blocks->wipe());
   const auto wipe_store = [this]() -> Status {
@@ -69,15 +100,12 @@ Status ServerReset::wipe_and_set_up(bool with_init) {
 
   TRY(services_.objects->make_buckets(options_, *runtime_.loops));
   TRY(services_.blocks->make_volumes(options_));
-  if (with_init) TRY(apply_init(options_.init, true));
-  TRY(runtime_.files.remove_file(begun));
-  return runtime_.files.sync_directory(options_.data);
+  return with_init ? apply_init(options_.init, true) : Status();
 }
 
 Status ServerReset::set_up() {
-  const std::string begun = io::join_path(options_.data, kResetBegunFile);
-  return testing_.is_set() && runtime_.files.info(begun).ok() ? wipe_and_set_up(true)
-                                                              : apply_init(options_.init, false);
+  if (!unfinished()) return apply_init(options_.init, false);
+  return recorded("", [this] { return wipe_and_set_up(true); });
 }
 
 Status ServerReset::apply_init(const std::string& init, bool again, bool replace) {

@@ -1,6 +1,10 @@
 // ServerReset: brings a server to its initial state: --init at a start, and `strata reset`.
 #pragma once
 
+#include <functional>
+#include <optional>
+#include <string>
+
 #include "common/base/mutex.h"
 #include "objstore/services/events/dispatcher.h"
 #include "strata/routes/testing.h"
@@ -29,6 +33,18 @@ class ServerReset {
   [[nodiscard]] Result<routes::ResetResult> reseed() EXCLUDES(resetting_);
   // Waits for a running reset. None begins once Runtime::draining is set.
   void wait() EXCLUDES(resetting_) { const MutexLock lock(resetting_); }
+
+  // The parts of a reset that saved states share. The others are called within the first, or before
+  // the server serves.
+  using Task = std::function<Status()>;
+  // Calls `task` if a reset is allowed, and while no other reset or task runs.
+  [[nodiscard]] Status guarded(const Task& task) EXCLUDES(resetting_);
+  // Detaches volumes, removes fault rules, and calls `task` while requests wait.
+  [[nodiscard]] Status without_clients(const Task& task);
+  // Calls `task`, which replaces the data by that of the state; empty: by none. Unless it succeeds,
+  // unfinished() returns that name, even after a crash.
+  [[nodiscard]] Status recorded(const std::string& state, const Task& task);
+  [[nodiscard]] std::optional<std::string> unfinished() const;
 
  private:
   [[nodiscard]] Status wipe_and_set_up(bool with_init);

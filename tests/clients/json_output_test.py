@@ -61,7 +61,8 @@ class JsonOutput(unittest.TestCase):
             "volume list", "volume show v", "volume set v --layer volatile-cache", "volume resize v 2M",
             "volume power-cut v", "volume fsck v", "volume exports", "volume detach v", "snapshot create v --name s",
             "snapshot list", "snapshot show s", "snapshot diff s s", "snapshot verify s", "snapshot restore s r --wait",
-            "snapshot hydration", "volume rename v w", "volume delete w", "reset")
+            "snapshot hydration", "volume rename v w", "volume delete w", "reset", "state save s", "state restore s",
+            "state list", "state remove s")
         with StrataServer(arguments=["--testing"]) as server:
             for command in commands:
                 with self.subTest(command):

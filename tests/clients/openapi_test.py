@@ -106,6 +106,10 @@ class Published(unittest.TestCase):
         self.call("DELETE", "requests")
         self.call("POST", "cost/mark")
         self.call("POST", "reset")
+        self.call("POST", "states/one/save")
+        self.call("POST", "states/one/restore")
+        self.call("GET", "states")
+        self.call("DELETE", "states/one")
         self.assertEqual(self.contract.uncalled, set())
 
     def call_faults_and_profiles(self):
