@@ -46,6 +46,8 @@ void add_fault_test_options(CLI::App& command, FaultTestArguments& into) {
   const auto flag = [&](const char* name, bool& value, const char* help) {
     command.add_flag(name, value, help)->group(group);
   };
+  option("--setup-once", into.setup_once, "COMMAND",
+         "A slow setup; each run begins with what it left on the server and in $FAULT_DIR");
   option("--setup", into.setup, "COMMAND",
          "Runs before each run of the workload; its requests get no fault");
   option("--run", into.run, "COMMAND", "The workload as a line for sh, in place of -- COMMAND");
@@ -126,7 +128,7 @@ void add_fault_test_command(CLI::App& program, CommandAction& chosen) {
   const std::vector<CLI::Option*> own = command->get_options();
   add_job_server_options(*command, server);
   // The server's options have their own rules.
-  std::string may_be_empty = "--setup --again";
+  std::string may_be_empty = "--setup --setup-once --again";
   for (const CLI::Option* option : command->get_options()) {
     if (!is_one_of(option, own)) may_be_empty += " " + option->get_name();
   }

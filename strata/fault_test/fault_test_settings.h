@@ -10,6 +10,7 @@
 namespace strata::app {
 
 struct FaultTestArguments {
+  std::string setup_once;
   std::string setup;
   std::string run;
   std::string check;

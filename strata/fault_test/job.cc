@@ -21,9 +21,9 @@
 #include "strata/base/control_client.h"
 #include "strata/base/temporary_folder.h"
 #include "strata/fault_test/run_recorder.h"
+#include "strata/fault_test/saved_setup.h"
 #include "strata/fault_test/service_port.h"
 #include "strata/fault_test/service_run.h"
-#include "strata/routes/testing.h"
 
 namespace strata::app {
 namespace {
@@ -36,11 +36,14 @@ using harness::UserCommand;
 
 constexpr size_t kMarksMax = 100'000;
 constexpr int kIdleJobPollMs = 50;
+constexpr const char* kAwsFileVariables[] = {"AWS_CONFIG_FILE", "AWS_SHARED_CREDENTIALS_FILE"};
+// Not the run's own timeout, which is made from the workload's time.
+constexpr std::chrono::minutes kSetupOnceTimeout{10};
 
 class JobRun {
  public:
-  JobRun(const JobContext& context, const RunRequest& request)
-      : context_(context), request_(request), first_(request.trial.copy) {}
+  JobRun(const JobContext& context, const RunRequest& request, SavedSetup& saved)
+      : context_(context), request_(request), saved_(saved), first_(request.trial.copy) {}
 
   Result<RunResult> run() {
     if (has_service()) TRY(claim_port());
@@ -98,8 +101,26 @@ class JobRun {
   }
 
   Status set_up() {
-    TRY(call(routes::kReset, {}));
+    if (!context_.commands.setup_once.empty() && !saved_.is_saved()) TRY(set_up_once());
+    TRY(start_afresh());
     TRY(call(fault_test::kBeginTrial, request_.trial));
+    if (context_.commands.setup.empty()) return {};
+    return run_setup(command(context_.commands.setup, "setup-output"), "the setup");
+  }
+
+  // Outside the trial, since a fault of its events would be saved with the state.
+  Status set_up_once() {
+    TRY(start_afresh());
+    UserCommand setup = command(context_.commands.setup_once, "setup-output");
+    if (context_.commands.timeout.empty()) setup.timeout = kSetupOnceTimeout;
+    TRY(run_setup(std::move(setup), "--setup-once"));
+    std::set<std::string> paths{path_of("dir")};
+    for (const char* const file : kAwsFileVariables) paths.insert(environment_variable(file));
+    return saved_.save(paths);
+  }
+
+  Status start_afresh() {
+    TRY(saved_.restore_server());
     if (!remove_folder_tree(context_.folder)) {
       return Error(Code::kIo, "cannot remove what the last run left in $FAULT_DIR; is it mounted?");
     }
@@ -108,17 +129,19 @@ class JobRun {
     }
     if (context_.copy != nullptr) TRY(context_.copy->restore_and_enter());
     // An earlier run's `aws configure` must not count, and some clients warn of missing files.
-    for (const char* const file : {"AWS_CONFIG_FILE", "AWS_SHARED_CREDENTIALS_FILE"}) {
+    for (const char* const file : kAwsFileVariables) {
       std::ofstream(environment_variable(file)).close();
     }
-    if (context_.commands.setup.empty()) return {};
-    UserCommand setup = command(context_.commands.setup, "setup-output");
+    return saved_.restore_files();
+  }
+
+  Status run_setup(UserCommand setup, std::string_view name) {
     setup.environment.emplace_back("FAULT_MARKS=/dev/null");
     TRY_ASSIGN(const CommandResult end, harness::run_user_command(setup));
     result_.setup_left_processes = end.left_processes;
     if (end.failure.empty()) return {};
     return Error(Code::kIo,
-                 fmt::format("the setup {}\n{}", end.failure, harness::indented(end.output)));
+                 fmt::format("{} {}\n{}", name, end.failure, harness::indented(end.output)));
   }
 
   Status take_marks() {
@@ -239,6 +262,7 @@ class JobRun {
 
   const JobContext& context_;
   const RunRequest& request_;
+  SavedSetup& saved_;
   const uint64_t first_;  // the copy that starts; 0: there is only one
   harness::MarkPipe* pipe_ = nullptr;
   harness::CommandGroup group_;
@@ -260,22 +284,23 @@ Status lead_clients_to(const std::string& data) {
   return {};
 }
 
-Result<RunResult> make_run(const JobContext& context, const std::string& line) {
+Result<RunResult> make_run(const JobContext& context, const std::string& line, SavedSetup& saved) {
   TRY_ASSIGN(const auto request, codec::decode_json<RunRequest>(line, codec::kOwnJson));
-  return JobRun(context, request).run();
+  return JobRun(context, request, saved).run();
 }
 
 }  // namespace
 
 void serve_runs(const JobContext& context, RunnerLink& link) {
   const Status ready = lead_clients_to(context.data);
+  SavedSetup saved(context.data, context.folder + "-setup");
   while (harness::check_interrupt().ok()) {
     pollfd request{link.descriptor(), POLLIN, 0};
     poll(&request, 1, kIdleJobPollMs);
     const Result<std::optional<std::string>> line = link.receive();
     if (!line.ok()) return;
     if (!*line) continue;
-    Result<RunResult> result = ready.ok() ? make_run(context, **line) : ready.error();
+    Result<RunResult> result = ready.ok() ? make_run(context, **line, saved) : ready.error();
     if (!result.ok()) result = RunResult{.error = result.error().message};
     if (!link.send(codec::encode_json(*result)).ok()) return;
   }
