@@ -14,6 +14,7 @@ from strata_storage.events import Watch
 from strata_storage.faults import Fault, Profile
 from strata_storage.journal import Journal
 from strata_storage.server import FREE_PORTS, Server
+from strata_storage.states import States
 
 BUILT_IN_KEY = "test"  # of --like localstack and --like moto; the secret too
 LISTENERS = ("--s3", "--admin", "--nbd", "--website", "--gcs", "--azure", "--gce")
@@ -24,11 +25,13 @@ class Emulator(Server):
     With "--temporary" it is cheap enough to start for each test.
 
     requests(...) lists the journal, and has count(), wait() and clear(). cost() is the bill, and has mark().
-    clock has now() and advance()."""
+    clock has now() and advance(). states() lists the saved states, and has save(), restore() and remove()."""
 
     requests: Journal
     cost: Meter
     clock: Clock
+    states: States
+    reset_state: Optional[str] = None  # the saved state to which reset() returns
 
     def __init__(self, *arguments: str, port: Optional[int] = None, access_key: Optional[str] = None,
                  secret_key: Optional[str] = None) -> None:
@@ -54,6 +57,7 @@ class Emulator(Server):
         self.requests = Journal(self._control)
         self.cost = Meter(self._control)
         self.clock = Clock(self._control)
+        self.states = States(self._control)
         return self
 
     def _defaults(self) -> dict[str, str]:
@@ -151,9 +155,12 @@ class Emulator(Server):
         return self._watches[-1]
 
     def reset(self) -> None:
-        """Returns to the state after --init. Addresses, keys and clients stay valid."""
+        """Returns to the state after --init, or to reset_state. Addresses, keys and clients stay valid."""
         while self._watches:
             self._watches.pop().close()
-        self._control.call("POST", "reset")
+        if self.reset_state is None:
+            self._control.call("POST", "reset")
+        else:
+            self.states.restore(self.reset_state)
         with contextlib.suppress(FileNotFoundError):
             os.truncate(self._aws_config, 0)  # `aws configure` may have written to it

@@ -3,6 +3,7 @@
 strata            an Emulator in its state after --init; during this test the process's clients are led to it
 strata_temporary  the same, but a server of this test alone
 strata_arguments  more of `strata serve` for both: define a fixture of this name
+strata_state      data with which both begin, loaded once for each server: define a fixture of this name
 strata_s3         the server of the session, which is empty when the session begins: endpoint, access_key,
                   secret_key, region
 strata_bucket     a new bucket for this test: its name
@@ -18,12 +19,14 @@ import contextlib
 import itertools
 import os
 from collections.abc import Callable, Iterator, Sequence
+from typing import Optional
 
 import pytest
 
 from strata_storage.clients import connection_string
 from strata_storage.crash import CrashResult, crash_test
 from strata_storage.emulator import Emulator
+from strata_storage.prepared import Prepared, Source
 from strata_storage.refusals import GOOGLE_NO_BACKGROUND_REQUESTS, google_refused
 from strata_storage.server import Server
 
@@ -49,25 +52,24 @@ class _Emulators:
     """The running emulators of this process by their arguments, the one that was used longest ago first."""
 
     def __init__(self) -> None:
-        self._running: dict[tuple[str, ...], Emulator] = {}
+        self._running: dict[tuple[str, ...], Prepared] = {}
 
-    def fresh(self, arguments: tuple[str, ...]) -> Emulator:
-        emulator = self._running.pop(arguments, None)
-        if emulator is not None:
-            # One that cannot be reset is stopped, so that one test's damage does not fail all later ones.
-            with contextlib.ExitStack() as unless_reset:
-                unless_reset.push(emulator)
-                emulator.reset()
-                unless_reset.pop_all()
-        else:
+    def fresh(self, arguments: tuple[str, ...], source: Optional[Source] = None) -> Emulator:
+        prepared = self._running.pop(arguments, None)
+        if prepared is None:
             self.keep(EMULATORS_MAX - 1)
-            emulator = Emulator(*arguments).__enter__()
-        self._running[arguments] = emulator
-        return emulator
+            prepared = Prepared(Emulator(*arguments).__enter__())
+        # One that cannot be reset is stopped, so that one test's damage does not fail all later ones.
+        with contextlib.ExitStack() as unless_reset:
+            unless_reset.push(prepared.emulator)
+            prepared.begin_test(source)
+            unless_reset.pop_all()
+        self._running[arguments] = prepared
+        return prepared.emulator
 
     def keep(self, count: int) -> None:
         while len(self._running) > count:
-            self._running.pop(next(iter(self._running))).__exit__()
+            self._running.pop(next(iter(self._running))).emulator.__exit__()
 
 
 @pytest.fixture(scope="session")
@@ -83,19 +85,29 @@ def strata_arguments() -> Sequence[str]:
     return ()
 
 
+@pytest.fixture(scope="session")
+def strata_state() -> Optional[Source]:
+    """Data for the fixture strata. Define your own, which returns a function that takes the Emulator and loads the
+    data, or the path of a state's file. The same function or file is loaded only once."""
+    return None
+
+
 @pytest.fixture
-def strata(_strata_emulators: _Emulators, strata_arguments: Sequence[str]) -> Iterator[Emulator]:
+def strata(_strata_emulators: _Emulators, strata_arguments: Sequence[str],
+           strata_state: Optional[Source]) -> Iterator[Emulator]:
     """S3, GCS and Azure in their state after --init, with clients, faults, a journal, a clock and a bill."""
-    emulator = _strata_emulators.fresh(_words(strata_arguments))
+    emulator = _strata_emulators.fresh(_words(strata_arguments), strata_state)
     with emulator.exported():
         yield emulator
 
 
 @pytest.fixture
-def strata_temporary(strata_arguments: Sequence[str]) -> Iterator[Emulator]:
+def strata_temporary(strata_arguments: Sequence[str], strata_state: Optional[Source]) -> Iterator[Emulator]:
     """As strata, but started for this test and stopped after it, so that no earlier test's thread can reach it."""
-    with Emulator("--temporary", *_words(strata_arguments)) as emulator, emulator.exported():
-        yield emulator
+    with Emulator("--temporary", *_words(strata_arguments)) as emulator:
+        Prepared(emulator).begin_test(strata_state)
+        with emulator.exported():
+            yield emulator
 
 
 @pytest.fixture(scope="session")
