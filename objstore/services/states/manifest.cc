@@ -60,6 +60,18 @@ Result<std::string> read_frame(const ReadBytes& in) {
   return content;
 }
 
+// Unlike that of object::blobs_in_row, this order stays when the blobs get other ids.
+Result<std::vector<store::BlobRef>> blobs_by_position(const SavedRow& row) {
+  const std::optional<object::rows::RowName> name = object::rows::parse(row.key);
+  if (!name || !name->holds_object()) return object::blobs_in_row(row.key, row.value);
+  TRY_ASSIGN(const object::ObjectRecord record, object::decode_object(row.value));
+  std::vector<store::BlobRef> refs;
+  for (const object::Segment& segment : record.segments) {
+    if (segment.blob) refs.push_back(*segment.blob);
+  }
+  return refs;
+}
+
 // blobs_of() decodes objects and parts. Queues check their rows when they use them.
 Status check_saved_row(const SavedRow& row, iam::State& directory) {
   if (migration::placement_of_row(row.key).empty()) {
@@ -163,7 +175,7 @@ Result<std::vector<PlacedBlob>> blobs_of(std::span<const SavedRow> rows) {
   std::map<store::BlobId, size_t> positions;
   uint64_t bytes = 0;
   for (const SavedRow& row : rows) {
-    TRY_ASSIGN(const std::vector<store::BlobRef> refs, object::blobs_in_row(row.key, row.value));
+    TRY_ASSIGN(const std::vector<store::BlobRef> refs, blobs_by_position(row));
     for (const store::BlobRef& ref : refs) {
       PlacedBlob blob{migration::placement_of_row(row.key), ref};
       const auto [position, is_new] = positions.emplace(ref.id, blobs.size());

@@ -37,6 +37,7 @@ using AcceptAttachment = std::function<Status(const std::string& attachment)>;
 // kInvalidArgument. An unknown name is kNotFound, and a limit above is kTooLarge.
 //
 // Thread rule: any thread outside the event loops and the pool. Calls block, and run one at a time.
+// The callbacks of a stream may run on the pool.
 class SavedStates {
  public:
   virtual ~SavedStates() = default;
