@@ -66,7 +66,8 @@ endfunction()
 
 strata_shared_program(test_runtime async http ring)
 strata_shared_program(test_common access base ceph codec digest fault fault_test gateway io metrics sigv4 tls worker)
-strata_shared_program(test_objects cluster durability encryption events lifecycle object queues sessions settings transfer)
+strata_shared_program(test_objects cluster durability encryption events lifecycle object queues sessions settings states
+  transfer)
 strata_shared_program(test_apis azure gcs iam s3 website)
 strata_shared_program(test_block chunks cipher crash_test device exports host image layers rbd snapshot trace ublk vhost_user volume)
 strata_shared_program(test_server console disks strata)

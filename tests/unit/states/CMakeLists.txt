@@ -1,0 +1,3 @@
+strata_tests(test_states LABELS unit DEPS objstore_services_states objstore_services_iam objstore_object
+  objstore_object_records objstore_object_encryption objstore_store_local_members objstore_store_local_drive
+  common_runtime_async common_runtime_io common_base_digest common_base)
