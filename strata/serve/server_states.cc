@@ -13,7 +13,7 @@ namespace {
 
 // How long a save waits for events, jobs and leaving clients.
 constexpr std::chrono::seconds kStateSettleTime{3};
-constexpr std::chrono::seconds kWorkerStepPatience{30};
+constexpr std::chrono::seconds kWorkerStepTimeout{30};
 
 routes::SavedState describe_state(const states::StateInfo& info) {
   return {info.name, info.saved_ms, info.buckets, info.objects, info.bytes, info.damage};
@@ -79,7 +79,7 @@ Status ServerStates::remove(const std::string& name) {
 Status ServerStates::without_background_work(const Task& task) {
   services_.disk_apis->pause_deferred_work();
   Status done = services_.scheduler->between_steps(
-      kWorkerStepPatience, [&] { return services_.queues->pause_for(task); });
+      kWorkerStepTimeout, [&] { return services_.queues->pause_for(task); });
   services_.disk_apis->resume_deferred_work();
   return done;
 }

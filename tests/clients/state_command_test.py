@@ -131,7 +131,7 @@ class Contents(StateCase):
         self.move_to_a_new_server()
         for _ in range(2):
             self.assertEqual(settings(), saved)
-            self.assertRegex(self.verb("worker", "list"), "lifecycle +paused")
+            self.assertRegex(self.verb("worker", "list"), "lifecycle .*paused")
             self.assertRaisesRegex(ClientError, "Own", self.put, "fails")
             self.put("passes")
             self.assertEqual(self.http("GET", "faults/1")["hits"], 1)

@@ -15,7 +15,7 @@ class Volumes(StateCase):
     def test_volumes_and_snapshots_return_on_another_server(self):
         self.start("--memory-volumes", "ram:1M")
         old, head = os.urandom(MIB), os.urandom(4096) + bytes(4096)
-        self.verb("worker", "pause", "hydrate")
+        self.verb("worker", "pause", "hydration")
         self.verb("volume", "create", "huge", "1T")
         self.verb("volume", "create", "plain", "1M")
         self.verb("volume", "create", "secret", "1M", "--encrypted")

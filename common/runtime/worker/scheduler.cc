@@ -239,8 +239,8 @@ Status Scheduler::use_settings(const SettingsByName& wanted) {
   return {};
 }
 
-Status Scheduler::between_steps(Duration patience, const std::function<Status()>& task) {
-  const Deadline deadline = Deadline::after(patience);
+Status Scheduler::between_steps(Duration timeout, const std::function<Status()>& task) {
+  const Deadline deadline = Deadline::after(timeout);
   Status done;
   UniqueLock lock(mutex_);
   held_ = true;

@@ -79,8 +79,8 @@ class Scheduler {
   // Workers that `wanted` lacks get their defaults. Names of no worker have no effect.
   [[nodiscard]] Status use_settings(const SettingsByName& wanted);
   // Calls `task` while no worker is in a step. kBusy, naming the worker, if a step is still running
-  // after `patience`. One call at a time.
-  [[nodiscard]] Status between_steps(Duration patience, const std::function<Status()>& task);
+  // after `timeout`. One call at a time.
+  [[nodiscard]] Status between_steps(Duration timeout, const std::function<Status()>& task);
 
   // Call after moving the clock manually: every thread reads it again.
   void clock_moved();
