@@ -202,11 +202,9 @@ void ObjectServer::open_deliveries(RandomSource& random) {
 }
 
 Status ObjectServer::open_states(const ServeOptions& options, const Deps& deps) {
-  const auto without_workers = [this, &loops = deps.loops](const auto& restore) -> Status {
-    const MutexLock no_step(stepping_);
+  const auto discard_reports = [this, &loops = deps.loops]() -> Status {
     TRY(loops.run(access_log_->discard()));
-    TRY(loops.run(inventories_->discard()));
-    return restore();
+    return loops.run(inventories_->discard());
   };
   states::CatalogDeps catalog{.store = *tracking_,
                               .objects = *objects_,
@@ -220,7 +218,7 @@ Status ObjectServer::open_states(const ServeOptions& options, const Deps& deps) 
                               .key_file = options.kms_key_file_given ? "" : options.kms_key_file,
                               .scope = {outlasts_reset, group_of()},
                               .flush = [this] { return flush(); },
-                              .without_workers = without_workers};
+                              .before_restore = discard_reports};
   TRY_ASSIGN(states_, states::open_states(std::move(catalog)));
   return {};
 }
@@ -247,8 +245,7 @@ Status ObjectServer::open_layers(const ServeOptions& options, const Credentials&
   const LikeTraits traits = traits_of(options.like);
   query_api_ = std::make_unique<iam::QueryApi>(*directory_, clock_, deps.random, traits.any_role,
                                                options.s3_checks == "strict");
-  const auto run_on_loop = [this, &loops = deps.loops](async::Task<Result<worker::Step>> task) {
-    const ReaderLock step(stepping_);
+  const auto run_on_loop = [&loops = deps.loops](async::Task<Result<worker::Step>> task) {
     return loops.run(std::move(task));
   };
   if (options.multipart_expiry) {

@@ -6,7 +6,6 @@
 
 #include "common/base/memory_account.h"
 #include "common/base/metrics/metrics.h"
-#include "common/base/mutex.h"
 #include "common/base/random.h"
 #include "common/gateway/protocol.h"
 #include "common/runtime/async/blocking_pool.h"
@@ -122,9 +121,6 @@ class ObjectServer {
   // In construction order; destroyed in reverse.
   io::MovableClock clock_;
   bool temporary_ = false;
-  // Shared by the steps of workers: one that spans a restore would act on the restored objects by
-  // the rules from before.
-  SharedMutex stepping_;
   std::unique_ptr<store::local::ReplicaSet> replicas_;  // either this,
   std::unique_ptr<ceph_store::ClusterStore> cluster_;   // or this
   std::unique_ptr<states::TrackingStore> tracking_;     // over replicas_, with --testing

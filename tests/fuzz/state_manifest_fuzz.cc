@@ -18,8 +18,8 @@ extern "C" int LLVMFuzzerTestOneInput(const uint8_t* data, size_t size) {
   size_t at = states::encode_blob_list({}).size() - kFrameBytes;
   for (const bool last : {false, true}) {
     if (at + kFrameBytes > size) return 0;
-    const uint64_t room = size - at - kFrameBytes;
-    const uint64_t length = last ? room : std::min(room, load_little<uint64_t>(&bytes[at]));
+    const uint64_t left = size - at - kFrameBytes;
+    const uint64_t length = last ? left : std::min(left, load_little<uint64_t>(&bytes[at]));
     store_little(&bytes[at], length);
     at += sizeof length;
     store_little(&bytes[at + length], digest::xxh3(Bytes(bytes).subspan(at, length)));

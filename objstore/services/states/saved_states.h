@@ -47,8 +47,8 @@ class SavedStates {
   [[nodiscard]] virtual Result<StateInfo> save(const std::string& name, std::string attachment) = 0;
   // Checks that the state can be restored, and returns its attachment. Changes nothing.
   [[nodiscard]] virtual Result<std::string> prepare(const std::string& name) = 0;
-  // Call it while no request, delivery or work on queues runs. It is not atomic: after an error or
-  // a crash the store needs another restore, or a wipe.
+  // Call it while no request, delivery or background worker runs. It is not atomic: after an error
+  // or a crash the store needs another restore, or a wipe.
   [[nodiscard]] virtual Result<StateInfo> restore(const std::string& name) = 0;
   // Frees the blobs that only this state refers to.
   [[nodiscard]] virtual Status remove(const std::string& name) = 0;

@@ -74,7 +74,7 @@ class StateCatalog final : public SavedStates {
 
   Result<Entry*> find(const std::string& name) REQUIRES(mutex_);
   Result<Entry*> find_whole(const std::string& name) REQUIRES(mutex_);
-  Status check_room(const std::string& name, const Manifest& manifest) const REQUIRES(mutex_);
+  Status check_capacity(const std::string& name, const Manifest& manifest) const REQUIRES(mutex_);
   Status check_fits_server(const Manifest& manifest) REQUIRES(mutex_);
   Status load(const std::string& name) REQUIRES(mutex_);
   Entry& add(const std::string& name, Manifest manifest) REQUIRES(mutex_);
@@ -111,7 +111,7 @@ Status StateCatalog::open() {
 
 Status StateCatalog::load(const std::string& name) {
   TRY_ASSIGN(Manifest manifest, folder_.read(name));
-  TRY(check_room(name, manifest));
+  TRY(check_capacity(name, manifest));
   add(name, std::move(manifest));
   return {};
 }
@@ -140,7 +140,7 @@ Result<StateCatalog::Entry*> StateCatalog::find_whole(const std::string& name) {
   return entry;
 }
 
-Status StateCatalog::check_room(const std::string& name, const Manifest& manifest) const {
+Status StateCatalog::check_capacity(const std::string& name, const Manifest& manifest) const {
   if (entries_.size() >= kStatesMax && !entries_.contains(name)) {
     return Error(Code::kTooLarge,
                  fmt::format("a server keeps at most {} saved states: remove one", kStatesMax));
@@ -215,7 +215,7 @@ Result<StateInfo> StateCatalog::save_paused(const std::string& name, std::string
   LiveRows rows(deps_.store, deps_.scope);
   TRY_ASSIGN(manifest.rows, deps_.loops.run(rows.read()));
   TRY_ASSIGN(manifest.blobs, blobs_of(manifest.rows));
-  TRY(check_room(name, manifest));
+  TRY(check_capacity(name, manifest));
   TRY_ASSIGN(const Entry* const entry, publish(name, std::move(manifest)));
   base_ = &entry->manifest;
   deps_.store.track_changes(tracked_keys_max(entry->manifest));
@@ -231,19 +231,18 @@ Result<std::string> StateCatalog::prepare(const std::string& name) {
 Result<StateInfo> StateCatalog::restore(const std::string& name) {
   const MutexLock lock(mutex_);
   TRY_ASSIGN(const Entry* const entry, find_whole(name));
+  TRY(deps_.before_restore());
   const Manifest* const base = std::exchange(base_, nullptr);
   LiveRows rows(deps_.store, deps_.scope);
   object::WipeRequest request = deps_.scope;
   request.replace = [&] { return restore_rows(deps_.store, rows, base, entry->manifest); };
-  TRY(deps_.without_workers([&]() REQUIRES(mutex_) -> Status {
-    const Status replaced = deps_.loops.run(deps_.objects.wipe(request));
-    // Also after a failure, because a wipe removes only the users that the directory knows.
-    directory_is_stale_ = directory_is_stale_ || rows.changed_directory();
-    if (directory_is_stale_) TRY(deps_.loops.run(iam::load_restored(deps_.directory)));
-    directory_is_stale_ = false;
-    TRY(replaced);
-    return keys_.restore(entry->manifest);
-  }));
+  const Status replaced = deps_.loops.run(deps_.objects.wipe(request));
+  // Also after a failure, because a wipe removes only the users that the directory knows.
+  directory_is_stale_ = directory_is_stale_ || rows.changed_directory();
+  if (directory_is_stale_) TRY(deps_.loops.run(iam::load_restored(deps_.directory)));
+  directory_is_stale_ = false;
+  TRY(replaced);
+  TRY(keys_.restore(entry->manifest));
   TRY(deps_.flush());
   base_ = &entry->manifest;
   try_free_loose();
@@ -288,7 +287,7 @@ Result<StateInfo> StateCatalog::read(const std::string& name, const ReadBytes& i
 Result<StateInfo> StateCatalog::receive(const std::string& name, const ReadBytes& in,
                                         const AcceptAttachment& accept) {
   TRY_ASSIGN(Manifest manifest, read_manifest(in));
-  TRY(check_room(name, manifest));
+  TRY(check_capacity(name, manifest));
   TRY(check_fits_server(manifest));
   TRY_ASSIGN(std::vector<PlacedBlob> copies,
              deps_.loops.run(read_blobs(deps_.store, deps_.pool, folder_, manifest.blobs, in)));

@@ -27,8 +27,8 @@ struct CatalogDeps {
   object::WipeRequest scope;  // what a wipe keeps is in no state
   // Makes the commits so far durable.
   std::function<Status()> flush;
-  // Calls `restore` while no worker acts on objects.
-  std::function<Status(const std::function<Status()>& restore)> without_workers;
+  // Discards what the layers above have yet to write.
+  std::function<Status()> before_restore;
 };
 
 // Call it before any commit drops a blob. A state whose file cannot be read is listed as damaged.

@@ -48,7 +48,7 @@ Result<std::vector<std::string>> StateFolder::open() {
   std::vector<std::string> names;
   const Result<std::vector<std::string>> listed = files_.list(path_);
   if (!listed.ok() && listed.error().code == Code::kNotFound) return names;
-  TRY(listed);
+  if (!listed.ok()) return listed.error();
   for (const std::string& file : *listed) {
     const std::string stem = file.substr(0, file.rfind('.'));
     const std::optional<uint64_t> number = parse_u64(stem);
@@ -92,7 +92,7 @@ Result<std::vector<PlacedBlob>> StateFolder::read_loose() {
     const std::string path = loose_path(number);
     const Result<ByteVector> bytes = io::read_file(files_, path, kMemoryBytesMax);
     if (!bytes.ok() && bytes.error().code == Code::kNotFound) continue;
-    TRY(bytes);
+    if (!bytes.ok()) return bytes.error();
     Result<std::vector<PlacedBlob>> blobs = read_blob_list(read_from(*bytes));
     if (blobs.ok()) {
       std::ranges::move(*blobs, std::back_inserter(all));

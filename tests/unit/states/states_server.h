@@ -29,10 +29,10 @@ class StatesServer {
     objects = std::make_unique<object::ObjectStore>(*store, clock_, random_, keys.get());
     directory = std::make_unique<iam::Directory>(*store, iam::OwnerKey{account, "owner", "secret"});
     TRY(loops->run(directory->load()));
-    TRY_ASSIGN(states, open_states({*store, *objects, *directory, *keys, disk, clock_, *loops,
-                                    drives.pool(), "/states", "/keys", scope(),
-                                    [this] { return drives.store().flush(); },
-                                    [](const auto& restore) { return restore(); }}));
+    TRY_ASSIGN(states,
+               open_states({*store, *objects, *directory, *keys, disk, clock_, *loops,
+                            drives.pool(), "/states", "/keys", scope(),
+                            [this] { return drives.store().flush(); }, [] { return Status(); }}));
     return {};
   }
   void stop() {
@@ -119,7 +119,7 @@ class StatesServer {
       request.key = key;
       Result<object::OpenObject> open = co_await from.get(request);
       if (!open.ok() && open.error().code == Code::kNotFound) continue;
-      CO_TRY(open);
+      if (!open.ok()) co_return open.error();
       CO_TRY_ASSIGN(const std::string bytes, co_await testing::read_all(*open->body));
       found[request.key] = std::to_string(open->info.generation) + " " + open->info.etag + " " +
                            std::to_string(digest::xxh3(as_bytes(bytes)));
