@@ -20,7 +20,7 @@ constexpr const char* kFaultTestFooter =
     "of a run without faults, and one that gives up must do no damage.\n"
     "Each run begins with an empty server. With -- COMMAND, all commands run in a copy of the\n"
     "current folder; with --run, in the real one. They get the variables of `strata env` and:\n"
-    "  FAULT_DIR        a folder for local files, empty before each setup\n"
+    "  FAULT_DIR        a folder for local files, made anew for each run\n"
     "  FAULT_MARKS      the workload writes a line to this file to set a mark; the checker reads "
     "them\n"
     "  FAULT_PORT       with --service: a free port for it to listen on\n"

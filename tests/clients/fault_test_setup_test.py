@@ -19,6 +19,14 @@ class SetupOnce(FaultTestCase):
         self.assertEqual([(self.folder / name).read_text().count("\n") for name in ("once", "each")],
                          [2, report["runs"]])
 
+    def test_its_changes_to_the_private_copy_return(self):
+        (self.folder / "gone").touch()
+        workload = ". ./functions; test ! -e gone && rm in/made && touch gone && retry put a 1"
+        report = self.report("--runs", "2", "--must-succeed", "--setup-once", "rm gone; mkdir in; touch in/made",
+                             "--", "sh", "-c", workload)
+        self.assertTrue(report["passed"], report["text"])
+        self.assertEqual(sorted(path.name for path in self.folder.iterdir()), ["functions", "gone", "tmp"])
+
     def test_its_failure_and_what_cannot_be_saved_are_named(self):
         for command, message in (("exit 3", "--setup-once exited with status 3"),
                                  ("mkfifo $FAULT_DIR/events", "events is a pipe")):

@@ -1,5 +1,7 @@
 """Saved states with volumes, snapshots and the clouds' disk APIs, and restores that are interrupted."""
 
+import concurrent.futures
+import contextlib
 import os
 import shutil
 import unittest
@@ -106,6 +108,11 @@ class Interrupted(StateCase):
         self.assertIn("not complete", self.refusal("save", "two"))
         self.put("between")
 
+    def restore_is_recorded(self):
+        with contextlib.suppress(FileNotFoundError):
+            return (self.server.data / "reset.begun").read_text() == "one\n"
+        return False
+
     def damage_the_volume_data(self):
         (file,) = (self.server.data / "state-volumes").iterdir()
         file.write_bytes(file.read_bytes().replace(b"sss", b"sts", 1))
@@ -117,6 +124,14 @@ class Interrupted(StateCase):
         self.put("stays")
         self.restart()
         self.assertEqual(list(self.objects()), ["saved", "stays"])
+
+    def test_a_kill_during_a_restore(self):
+        with concurrent.futures.ThreadPoolExecutor() as pool:
+            restore = pool.submit(self.restore)
+            while not restore.done() and not self.restore_is_recorded():
+                os.sched_yield()
+            self.restart()
+        self.assertEqual((list(self.objects()), self.read("db")), (["saved"], b"s" * 4096))
 
     def test_a_start_that_cannot_finish_it_resets(self):
         self.stop_a_restore_half_way()
