@@ -14,6 +14,7 @@ session = boto3.Session("any", "keys", region_name="us-east-1")
 s3, sqs, sns = map(session.client, ("s3", "sqs", "sns"))
 CAT = {"Bucket": "photos", "Key": "cat"}
 FUNCTION = "arn:aws:lambda:us-east-1:123456789012:function:resize"
+pytestmark = pytest.mark.strata_backend("strata")
 
 
 @pytest.fixture(autouse=True)

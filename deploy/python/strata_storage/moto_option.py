@@ -9,11 +9,15 @@ from typing import Any
 import pytest
 
 HELP = "use Strata for moto's mock_aws, ThreadedMotoServer and moto_server"
+FALLBACK_HELP = ("which tests run again on moto: all (the default) that need it or fail on Strata, only those with "
+                 "known needs, or none")
+MARKER = "strata_backend"
 _substituted: set[Any] = set()  # pytest's Config objects
 
 
 def pytest_addoption(parser: Any) -> None:
     parser.getgroup("strata").addoption("--strata-moto", action="store_true", help=HELP)
+    parser.getgroup("strata").addoption("--strata-moto-fallback", choices=("all", "needs", "none"), help=FALLBACK_HELP)
 
 
 def _substitute(config: Any) -> None:
@@ -23,6 +27,7 @@ def _substitute(config: Any) -> None:
     stack = contextlib.ExitStack()
     config.add_cleanup(stack.close)
     stack.enter_context(importlib.import_module("strata_storage.moto.substitute").substituted())
+    config.pluginmanager.register(importlib.import_module("strata_storage.moto.fallback.plugin").Fallback(stack))
 
 
 @pytest.hookimpl(tryfirst=True)
@@ -32,8 +37,8 @@ def pytest_load_initial_conftests(early_config: Any) -> None:
 
 
 def pytest_configure(config: Any) -> None:
-    """For a plugin that a conftest.py has named."""
-    if config.getoption("strata_moto", False):
+    config.addinivalue_line("markers", f'{MARKER}(name, reason=...): under --strata-moto, run on "moto" or "strata"')
+    if config.getoption("strata_moto", False):  # for a plugin that a conftest.py has named
         _substitute(config)
 
 

@@ -2,8 +2,10 @@
 
 from strata_storage.moto.backends import DEFAULT_ACCOUNT_ID, ServiceNotAvailable, emulator
 from strata_storage.moto.mock import MockAWS, mock_aws
+from strata_storage.moto.needs import NeedsMoto
 from strata_storage.moto.server import ThreadedMotoServer
 from strata_storage.moto.states import prepared_state
 
-__all__ = ["DEFAULT_ACCOUNT_ID", "MockAWS", "ServiceNotAvailable", "ThreadedMotoServer", "emulator", "mock_aws",
+__all__ = ["DEFAULT_ACCOUNT_ID", "MockAWS", "NeedsMoto", "ServiceNotAvailable", "ThreadedMotoServer", "emulator",
+           "mock_aws",
            "prepared_state"]

@@ -10,7 +10,8 @@ from urllib.parse import unquote
 
 from strata_storage.aws_redirect import SERVED
 from strata_storage.emulator import Emulator
-from strata_storage.moto import original
+from strata_storage.moto import notes, original, trace_needs
+from strata_storage.moto.notes import Note
 
 DEFAULT_ACCOUNT_ID = "123456789012"
 RESET_PATH = "/moto-api/reset"
@@ -48,7 +49,43 @@ def is_own(address: str) -> bool:
     return (_emulator is not None and address == _emulator.listeners["s3"]) or original.listens_on(address)
 
 
+def endpoint() -> str:
+    """For subprocesses and native libraries."""
+    return "http://" + original.address() if notes.get(Note.ON_MOTO) else emulator().endpoint
+
+
+def read_trace() -> None:
+    if _emulator is not None:
+        trace_needs.read(_emulator)
+
+
+def switch(to_moto: bool) -> None:
+    """Erases all data. With to_moto, moto then serves everything, also to the mocks and servers that are running."""
+    before = endpoint()
+    erase()
+    notes.put(Note.ON_MOTO, to_moto)
+    notes.put(Note.SWITCHES, str(int(notes.get(Note.SWITCHES) or 0) + 1))
+    if os.environ.get("AWS_ENDPOINT_URL") == before:
+        os.environ["AWS_ENDPOINT_URL"] = endpoint()
+
+
+def before_reset() -> None:
+    """A reset erases the trace too."""
+    if notes.get(Note.WATCHED):
+        read_trace()
+    trace_needs.forget()
+    notes.data_erased()
+
+
+def erase() -> None:
+    """A reset that is not the test's."""
+    trace_needs.forget()
+    emulator().reset()
+    original.reset()
+
+
 def reset() -> None:
+    before_reset()
     emulator().reset()
     original.reset()
 
@@ -64,7 +101,7 @@ def is_for_strata(service: str, target: str) -> bool:
     if service in ("s3", "s3-control"):  # both sign as s3; a bucket's tags are where the bucket is
         is_control = target.startswith("/v20180820/") and not target.startswith("/v20180820/tags/")
         service = "s3control" if is_control else "s3"
-    return service in strata_services()
+    return service in strata_services() and not notes.get(Note.ON_MOTO)
 
 
 def signed_service(authorization: str, target: str) -> Optional[str]:

@@ -12,7 +12,7 @@ from typing import Any, Optional, Union
 from urllib.parse import urlsplit
 
 from strata_storage import aws_endpoints, aws_redirect, server
-from strata_storage.moto import backends, original, routing
+from strata_storage.moto import backends, original, request_needs, routing
 from strata_storage.patches import wrapped
 
 ACCESS_KEY, SECRET_KEY = "FOOBARKEY", "FOOBARSECRET"  # moto's
@@ -30,7 +30,7 @@ def _has_own_emulator(endpoint: Any) -> bool:
 def _is_mocked(endpoint: Any, url: str) -> bool:
     if not routing.configs and endpoint not in _made_in_mock:
         return False
-    if routing.is_aws(url) or endpoint.host == backends.emulator().endpoint:
+    if routing.is_aws(url) or backends.is_own(urlsplit(endpoint.host).netloc):
         return True
     if any(endpoint.host == one.endpoint for one in server.running) or _has_own_emulator(endpoint):
         return False
@@ -40,6 +40,9 @@ def _is_mocked(endpoint: Any, url: str) -> bool:
 def _destination(endpoint: Any, request: Any) -> Union[routing.Route, str]:
     """The way to Strata, or the URL by which moto knows the service."""
     route = routing.to_strata(endpoint._endpoint_prefix, request.url)
+    if route is not None:
+        request_needs.check(request_needs.Request(
+            endpoint._endpoint_prefix, request.method, request.url, request.headers, request.body))
     if route is not None or routing.is_aws(request.url):
         return route or request.url
     scope = backends.SCOPE.search(str(request.headers.get("Authorization", "")))
@@ -82,7 +85,7 @@ def _make_endpoint(make: Any, endpoint: Any, /, *arguments: Any, **keywords: Any
 def _configured_endpoint(provide: Any, provider: Any) -> Optional[str]:
     """The mock's own AWS_ENDPOINT_URL is for subprocesses and other libraries."""
     url = provide(provider)
-    return None if url == backends.emulator().endpoint else url
+    return None if url == backends.endpoint() else url
 
 
 @contextlib.contextmanager

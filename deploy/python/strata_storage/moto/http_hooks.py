@@ -17,9 +17,9 @@ from strata_storage.patches import wrapped
 HTTP_PORTS = (80, 443)
 
 
-def _route(url: str, headers: Any) -> routing.Route:
+def _route(method: str, url: str, headers: Any) -> routing.Route:
     given = {name.title(): value for name, value in dict(headers or {}).items()}
-    route = routing.of_http_request(url, str(given.get("Authorization", "")))
+    route = routing.of_http_request(method, url, given)
     return routing.Route(route.url, {**given, **route.headers})
 
 
@@ -42,7 +42,7 @@ def _urllib3_open(send: Any, pool: Any, /, method: str, url: str, body: Any = No
     whole = f"{pool.scheme}://{host}{port}{url}" if url.startswith("/") else url
     if not routing.is_aws(whole):
         return send(pool, method, url, body, headers, *arguments, **keywords)
-    route = _route(whole, pool.headers if headers is None else headers)
+    route = _route(method, whole, pool.headers if headers is None else headers)
     with sys.modules["urllib3"].HTTPConnectionPool("127.0.0.1", urlsplit(route.url).port) as local:
         return send(local, method, routing.target_of(route.url), body, route.headers, *arguments, **keywords)
 
@@ -50,7 +50,7 @@ def _urllib3_open(send: Any, pool: Any, /, method: str, url: str, body: Any = No
 def _urllib_open(send: Any, handler: Any, connection_class: Any, request: Any, /, **keywords: Any) -> Any:
     if not routing.is_aws(request.full_url):
         return send(handler, connection_class, request, **keywords)
-    route = _route(request.full_url, request.header_items())
+    route = _route(request.get_method(), request.full_url, request.header_items())
     local = copy.copy(request)
     local.host, local.selector = urlsplit(route.url).netloc, routing.target_of(route.url)
     local.unredirected_hdrs, local._tunnel_host = route.headers, None
@@ -60,7 +60,7 @@ def _urllib_open(send: Any, handler: Any, connection_class: Any, request: Any, /
 async def _aiohttp_request(send: Any, session: Any, /, method: str, str_or_url: Any, **keywords: Any) -> Any:
     if routing.is_aws(str(str_or_url)):
         url_type = sys.modules["yarl"].URL
-        route = _route(str(url_type(str_or_url)), keywords.get("headers"))
+        route = _route(method, str(url_type(str_or_url)), keywords.get("headers"))
         str_or_url = url_type(route.url, encoded=True)
         keywords.update(headers=route.headers, proxy=None)
     return await send(session, method, str_or_url, **keywords)

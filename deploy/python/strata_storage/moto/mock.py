@@ -8,7 +8,7 @@ from collections.abc import Callable, Iterator, Mapping
 from typing import Any, Optional, TypeVar, overload
 
 from strata_storage import clients
-from strata_storage.moto import backends, botocore_hooks, decorators, http_hooks, original, routing
+from strata_storage.moto import backends, botocore_hooks, decorators, http_hooks, links, needs, original, routing
 
 Config = Mapping[str, Any]
 Decorated = TypeVar("Decorated", bound=Callable[..., Any])
@@ -19,7 +19,7 @@ _undo: list[contextlib.ExitStack] = []
 
 
 def _environment(core: Config) -> dict[str, str]:
-    variables = {"AWS_ENDPOINT_URL": backends.emulator().endpoint, **os.environ, "AWS_EC2_METADATA_DISABLED": "true",
+    variables = {"AWS_ENDPOINT_URL": backends.endpoint(), **os.environ, "AWS_EC2_METADATA_DISABLED": "true",
                  **clients.no_proxy_for_loopback(os.environ)}
     if core.get("mock_credentials", True):
         variables.update(AWS_ACCESS_KEY_ID=botocore_hooks.ACCESS_KEY, AWS_SECRET_ACCESS_KEY=botocore_hooks.SECRET_KEY)
@@ -58,6 +58,7 @@ class MockAWS:
                     self.reset()
                 stack.enter_context(botocore_hooks.mocked())
                 stack.enter_context(http_hooks.mocked())
+                stack.enter_context(links.watched())
             new_session = not _undo and self._core.get("reset_boto3_session", True)
             stack.enter_context(clients.exported(_environment(self._core), new_session))
             if self._for_moto and original.is_installed():
@@ -73,6 +74,7 @@ class MockAWS:
             _undo.pop().close()
             if remove_data and not _undo:
                 self.reset()
+            needs.raise_swallowed()
 
     def reset(self) -> None:
         backends.reset()

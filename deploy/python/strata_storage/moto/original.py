@@ -3,11 +3,12 @@
 import functools
 import importlib
 import importlib.util
+import json
 import os
 import sys
 import threading
 from collections.abc import Mapping
-from typing import Any
+from typing import Any, Optional
 from xml.sax.saxutils import escape
 
 URL_HEADER = "X-Strata-Aws-Url"  # tells address() what the client has asked for
@@ -26,6 +27,19 @@ def is_installed() -> bool:
 def _module(name: str) -> Any:
     with _lock:  # moto's imports are circular, and fail in two threads at once
         return importlib.import_module(name)
+
+
+def loaded(module: str, name: str, default: Any = None) -> Any:
+    """A member of one of moto's modules. Imports nothing."""
+    return getattr(sys.modules.get(module), name, default)
+
+
+def account_of(access_key: str) -> Optional[str]:
+    """The account in which moto's IAM or STS has made the key."""
+    for account, partitions in list(loaded("moto.iam.models", "iam_backends", {}).items()):
+        if any(access_key in backend.access_keys for backend in list(partitions.values())):
+            return str(account)
+    return None
 
 
 def reset() -> None:
@@ -61,17 +75,27 @@ def _response(request: Any) -> Any:
     headers = {name: value for name, value in request.headers if name not in (URL_HEADER, "Transfer-Encoding")}
     answer = send(_module("botocore.awsrequest").AWSRequest(
         request.method, request.headers[URL_HEADER], headers, request.get_data()).prepare())
-    return _module("werkzeug.wrappers").Response(answer.content, answer.status_code, list(answer.headers.items()))
+    response = _module("werkzeug.wrappers").Response(answer.content, answer.status_code, list(answer.headers.items()))
+    if request.method == "HEAD":  # werkzeug has set that of the empty body
+        response.headers["Content-Length"] = answer.headers.get("Content-Length", "0")
+    return response
+
+
+def not_implemented(message: str, in_json: bool, of_s3: bool = False) -> str:
+    """The body of an error."""
+    if in_json:
+        return json.dumps({"__type": "NotImplemented", "message": message})
+    error = f"<Error><Code>NotImplemented</Code><Message>{escape(message)}</Message></Error>"
+    return error if of_s3 else f"<ErrorResponse>{error}</ErrorResponse>"
 
 
 def _application(environ: dict[str, Any], start_response: Any) -> Any:
     wrappers = _module("werkzeug.wrappers")
     try:
-        response = _response(wrappers.Request(environ))
+        return _response(wrappers.Request(environ))(environ, start_response)
     except (NotImplementedError, ImportError) as error:  # clients would repeat after a 500
-        response = wrappers.Response(f"<ErrorResponse><Error><Code>NotImplemented</Code><Message>moto: "
-                                     f"{escape(str(error))}</Message></Error></ErrorResponse>", 501)
-    return response(environ, start_response)
+        in_json = "json" in environ.get("CONTENT_TYPE", "")
+        return wrappers.Response(not_implemented(f"moto: {error}", in_json), 501)(environ, start_response)
 
 
 @functools.cache

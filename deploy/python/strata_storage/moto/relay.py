@@ -1,12 +1,13 @@
 """Passes one client's HTTP requests to Strata or to moto, each by its service. No byte is changed, and responses are
-not read, so that faults reach the client as the server made them."""
+not parsed, so that faults reach the client as the server made them."""
 
 import contextlib
 import re
 import socket
 import threading
+from typing import Optional
 
-from strata_storage.moto import backends, original
+from strata_storage.moto import backends, original, relay_needs
 
 HEAD_BYTES_MAX = 256 * 1024
 BLOCK_BYTES = 256 * 1024
@@ -22,6 +23,7 @@ def _address_for(head: str) -> str:
     method, target, _ = head.split(" ", 2)
     service = backends.signed_service(_header(head, "authorization"), target)
     if method == "POST" and "/" + target.strip("/") == backends.RESET_PATH:
+        backends.before_reset()
         original.reset()
         for_strata = True
     elif service is not None:
@@ -46,6 +48,7 @@ class Relay:
         self._input = client.makefile("rb")
         self._servers: dict[str, socket.socket] = {}
         self._cleanup = contextlib.ExitStack()
+        self._exchange: Optional[relay_needs.Exchange] = None
 
     def run(self) -> None:
         """Returns when either side has closed, or after a request that is not HTTP."""
@@ -56,10 +59,16 @@ class Relay:
 
     def _pass_request(self) -> None:
         head = self._section().decode("latin-1")
-        server = self._connection(_address_for(head))
-        server.sendall(head.encode("latin-1"))
+        relay_needs.erase_after_switch()
+        address = _address_for(head)
+        self._exchange = relay_needs.Exchange(head, for_strata=not original.listens_on(address))
+        body = self._input.read(self._exchange.body_bytes_wanted())
+        if refusal := self._exchange.refusal(body):
+            self._refuse(refusal)
+        server = self._connection(address)
+        server.sendall(head.encode("latin-1") + body)
         if "chunked" not in _header(head, "transfer-encoding").lower():
-            self._copy(int(_header(head, "content-length") or 0), server)
+            self._copy(int(_header(head, "content-length") or 0) - len(body), server)
             return
         while True:
             line = self._line(HEAD_BYTES_MAX)
@@ -69,6 +78,14 @@ class Relay:
                 break
             self._copy(size + len(b"\r\n"), server)
         server.sendall(self._section())  # the trailers
+
+    def _refuse(self, response: bytes) -> None:
+        """Reads on until the client closes: unread data would reset the connection, and lose the response."""
+        self._client.sendall(response)
+        shut_down(self._client, socket.SHUT_WR)
+        while self._input.read1(BLOCK_BYTES):
+            pass
+        raise EOFError
 
     def _line(self, bytes_max: int) -> bytes:
         line = self._input.readline(bytes_max)
@@ -108,6 +125,8 @@ class Relay:
     def _pass_responses(self, server: socket.socket) -> None:
         with contextlib.suppress(OSError):
             while block := server.recv(BLOCK_BYTES):
+                if self._exchange is not None:
+                    self._exchange.before_response(block)
                 self._client.sendall(block)
         shut_down(self._client)
         shut_down(server)

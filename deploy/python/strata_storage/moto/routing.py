@@ -7,7 +7,8 @@ from typing import Any, NamedTuple, Optional
 from urllib.parse import urlsplit
 
 from strata_storage.control import RealCloudError
-from strata_storage.moto import backends, original
+from strata_storage.moto import backends, needs, original, request_needs
+from strata_storage.moto.notes import Note
 
 AWS_HOST = re.compile(r".+\.(amazonaws\.(com|com\.cn|eu)|(api|on)\.aws|amazonwebservices\.com\.cn|c2s\.ic\.gov"
                       r"|sc2s\.sgov\.gov|cloud\.adc-e\.uk|csp\.hci\.ic\.gov)\.?", re.IGNORECASE)
@@ -74,6 +75,7 @@ def to_strata(service: str, url: str) -> Optional[Route]:
         return Route(backends.emulator().endpoint + target_of(url),
                      {"Host": _host_for_strata(parts.netloc), "X-Forwarded-Proto": parts.scheme})
     if not original.is_installed():
+        needs.note(Note.REFUSED, f"Strata does not serve {service}")
         raise backends.ServiceNotAvailable(
             f"Strata does not serve {service}, and the call was not sent; with moto 5 installed it goes to moto")
     return None
@@ -83,10 +85,14 @@ def to_moto(url: str) -> Route:
     return Route(f"http://{original.address()}/", {"Host": urlsplit(url).netloc, original.URL_HEADER: url})
 
 
-def of_http_request(url: str, authorization: str) -> Route:
+def of_http_request(method: str, url: str, headers: Mapping[str, Any]) -> Route:
     """For a client other than botocore's."""
     host, target = urlsplit(url).hostname or "", target_of(url)
     if host == "motoapi.amazonaws.com" and target == backends.RESET_PATH:
+        backends.before_reset()
         original.reset()
         return Route(backends.emulator().endpoint + target, {"Host": "localhost"})
-    return to_strata(backends.signed_service(authorization, target) or _service_of_host(host), url) or to_moto(url)
+    service = backends.signed_service(str(headers.get("Authorization", "")), target) or _service_of_host(host)
+    if route := to_strata(service, url):
+        request_needs.check(request_needs.Request(service, method.upper(), url, headers))
+    return route or to_moto(url)

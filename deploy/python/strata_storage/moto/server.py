@@ -14,7 +14,7 @@ import weakref
 from typing import Any, Optional
 
 from strata_storage.aws_redirect import LOOPBACK
-from strata_storage.moto import backends
+from strata_storage.moto import backends, links, relay_needs
 from strata_storage.moto.relay import Relay, shut_down
 
 WILDCARDS = {"": "127.0.0.1", "0.0.0.0": "127.0.0.1", "::": "::1"}
@@ -43,6 +43,8 @@ class _Listener(socketserver.ThreadingTCPServer):
         self.port = self.server_port = self.server_address[1]
         self._clients: "weakref.WeakSet[socket.socket]" = weakref.WeakSet()
         self._stopping = False
+        self._undo = contextlib.ExitStack()
+        self._undo.enter_context(links.watched())
         self._thread = threading.Thread(target=self._accept, daemon=True)
         self._thread.start()
 
@@ -62,6 +64,7 @@ class _Listener(socketserver.ThreadingTCPServer):
         shut_down(self.socket)
         self._thread.join()
         self.server_close()
+        self._undo.close()
         for client in list(self._clients):
             shut_down(client)
 
@@ -101,6 +104,7 @@ def main(argv: Optional[list[str]] = None) -> None:
     options, others = parser.parse_known_args(argv)
     if others:
         parser.error(f"{others[0]} is not available; for TLS run strata serve --like moto --tls-cert F --tls-key F")
+    relay_needs.follow_pytest()
     server = ThreadedMotoServer(options.host, options.port, verbose=False)
     with contextlib.suppress(ValueError):  # only the main thread may
         for number in (signal.SIGINT, signal.SIGTERM):
