@@ -27,6 +27,7 @@ def _substitute(config: Any) -> None:
     stack = contextlib.ExitStack()
     config.add_cleanup(stack.close)
     stack.enter_context(importlib.import_module("strata_storage.moto.substitute").substituted())
+    stack.enter_context(importlib.import_module("strata_storage.moto.model_cache").used())
     config.pluginmanager.register(importlib.import_module("strata_storage.moto.fallback.plugin").Fallback(stack))
 
 
