@@ -18,7 +18,7 @@ HERE = pathlib.Path(__file__).resolve().parent
 LIBRARIES = (ROOT / "build/moto", ROOT / "build/aiobotocore")
 NEEDS = (HERE / "moto_needs.py").read_text()
 PRELUDE = """
-import contextlib, os, re, subprocess, unittest
+import contextlib, os, re, socket, subprocess, unittest
 import boto3, mock_cloud, pytest
 from strata_storage.moto import NeedsMoto, ThreadedMotoServer, emulator, mock_aws
 
@@ -39,6 +39,8 @@ SHARED = """
     mock_aws().start()
     s3.create_bucket(Bucket="import")
     starts = []
+    with socket.create_server(("127.0.0.1", 0)) as free:
+        port = free.getsockname()[1]
 
     @pytest.fixture(scope="session", autouse=True)
     def unrelated():
@@ -46,6 +48,7 @@ SHARED = """
 
     @pytest.fixture(scope="session", autouse=True)
     def wide():
+        ThreadedMotoServer(port=port).start()  # and never stopped
         s3.create_bucket(Bucket="wide")
 
     @pytest.fixture(scope="class")
@@ -235,7 +238,7 @@ class Fallback(unittest.TestCase):
 
     def test_each_kind_of_need_fails_by_name_if_it_cannot_move(self):
         for one in self.results([NEEDS], "--strata-moto --strata-moto-fallback=none"):
-            self.assertEqual("NeedsMoto" in one.text, not re.search("stays|ignored", one.name), one)
+            self.assertEqual("NeedsMoto" in one.text, not re.search("stays|ignored|patched", one.name), one)
 
     def test_shared_data_is_made_again(self):
         self.end_as_named([SHARED, NEXT_FILE], "--strata-moto -x")

@@ -12,7 +12,7 @@ import requests
 from moto import mock_aws
 from moto.core import enable_iam_authentication, set_initial_no_auth_action_count
 from moto.moto_api import state_manager
-from moto.s3.models import s3_backends
+from moto.s3.models import S3Backend, s3_backends
 from moto.server import ThreadedMotoServer
 from moto.sns import sns_backends
 
@@ -76,6 +76,12 @@ def test_a_backend_in_a_thread():
     thread = threading.Thread(target=lambda: list(sns_backends.values()))
     thread.start()
     thread.join()
+
+
+def test_a_patched_backend(monkeypatch):
+    monkeypatch.setattr(S3Backend, "list_buckets", lambda *_, **__: 1 / 0)
+    with contextlib.suppress(ZeroDivisionError):
+        s3.list_buckets()
 
 
 def test_a_reset_of_the_backends_stays():

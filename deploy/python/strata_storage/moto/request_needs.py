@@ -96,6 +96,14 @@ def _check_account(request: Request) -> None:
         needs.stop_for(reason)
 
 
+def _check_patches(service: str) -> None:
+    for module, kind in (("models", "Backend"), ("responses", "Response")):
+        owner = original.loaded(f"moto.{service}.{module}", service.upper() + kind)
+        for name, member in list(getattr(owner, "__dict__", {}).items()):
+            if callable(member) and not str(getattr(member, "__module__", "")).startswith("moto."):
+                needs.note(Note.DIFFERS, f"moto's {service.upper()}{kind}.{name} is patched")
+
+
 def _check_s3(request: Request) -> None:
     is_listing = request.method == "GET" and LISTING & request.query.keys() and "max-keys" not in request.query
     if is_listing and os.environ.get("MOTO_S3_DEFAULT_MAX_KEYS", "1000") != "1000":
@@ -128,6 +136,7 @@ def check(request: Request) -> None:
     notes.put(Note.USED_STRATA)
     _check_iam()
     _check_account(request)
+    _check_patches(request.service)
     if getattr(original.loaded("moto.moto_api", "recorder"), "_user_enabled", False):
         needs.stop_for("moto's recorder is on")
     if request.service == "s3":

@@ -24,6 +24,7 @@ class Leftovers:
         self._started: list[tuple[str, Any]] = []
         self._abandoned: list[tuple[str, Any]] = []
         self._variables = _motos_variables()
+        self._servers: dict[int, tuple[Any, str]] = {}  # by fixed port, with the SWITCHES at their start
         self._notes_file = os.environ[notes.VARIABLE]
         for module, kind in KINDS:
             undo.enter_context(wrapped(module, kind + ".start", functools.partial(self._start, kind)))
@@ -55,9 +56,19 @@ class Leftovers:
         for old in self._take_abandoned(kind):
             with contextlib.suppress(RuntimeError):  # a mock can be stopped through another
                 old.stop()
+        if kind == "ThreadedMotoServer" and one._port:
+            self._free_port(one)
         result = start(one, *arguments, **keywords)
         self._started.append((kind, one))
         return result
+
+    def _free_port(self, server: Any) -> None:
+        """A fixture that expects to run once may never stop its server."""
+        now = notes.get(notes.Note.SWITCHES)
+        old, switches = self._servers.get(server._port, (server, now))
+        if switches != now:
+            old.stop()
+        self._servers[server._port] = server, now
 
     def _stop(self, kind: str, stop: Any, one: Any, /, *arguments: Any, **keywords: Any) -> Any:
         with contextlib.suppress(ValueError):

@@ -79,6 +79,8 @@ class SharedData:
             self._live_fixtures[fixture] = request
             fixture.addfinalizer(lambda: self._live_fixtures.pop(fixture, None))
             self._fixture_notes.setdefault(fixture, {}).update(noted)
+        if Note.ERASED in of_test:
+            noted.pop(Note.INHERITED, None)
         for note, text in {**noted, Note.WROTE: "", **of_test}.items():
             notes.put(note, text)
 
