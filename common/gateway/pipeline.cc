@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "common/base/log.h"
+#include "common/base/moto_mode.h"
 #include "common/gateway/ignored.h"
 #include "common/runtime/async/lockstep.h"
 
@@ -22,6 +23,9 @@ Response refused(Request& request, const Handler& handler, const Error& error,
   if (for_caller && !request.hint.empty()) {
     add_sentence(api_error.message, request.hint);
     request.summary.reason = request.hint;
+  }
+  if (const std::string_view advice = moto_mode::advice_for(error); !advice.empty()) {
+    add_sentence(api_error.message, advice);
   }
   std::optional<Response> instead;
   if (const Advisor* const advisor = request.pipeline.advisor()) {

@@ -5,6 +5,7 @@
 
 #include "common/base/codec/text.h"
 #include "common/base/error_values.h"
+#include "common/base/moto_mode.h"
 #include "common/base/parse.h"
 #include "objstore/object/body_ingest.h"
 #include "objstore/object/checksums.h"
@@ -84,14 +85,17 @@ Status check_sizes(const std::vector<Segment>& segments, const std::vector<Compl
                    uint64_t total_bytes, bool any_part_size) {
   for (size_t i = 0; !any_part_size && i + 1 < segments.size(); ++i) {
     if (segments[i].size_bytes < kPartBytesMin) {
-      return Error(Code::kInvalidArgument, reason::kEntityTooSmall,
-                   fmt::format("part {} has {} bytes; every part but the last needs {} (ETag {})",
-                               segments[i].part_number, segments[i].size_bytes, kPartBytesMin,
-                               parts[i].etag))
-          .with(error_value::kPartNumber, segments[i].part_number)
-          .with(error_value::kSizeBytes, segments[i].size_bytes)
-          .with(error_value::kLimitBytes, kPartBytesMin)
-          .with(error_value::kEtag, parts[i].etag);
+      Error small =
+          Error(Code::kInvalidArgument, reason::kEntityTooSmall,
+                fmt::format("part {} has {} bytes; every part but the last needs {} (ETag {})",
+                            segments[i].part_number, segments[i].size_bytes, kPartBytesMin,
+                            parts[i].etag))
+              .with(error_value::kPartNumber, segments[i].part_number)
+              .with(error_value::kSizeBytes, segments[i].size_bytes)
+              .with(error_value::kLimitBytes, kPartBytesMin)
+              .with(error_value::kEtag, parts[i].etag);
+      if (!moto_mode::takes_part_of(segments[i].size_bytes)) return small;
+      TRY(moto_mode::waive(std::move(small), "a part under 5 MiB that is not the upload's last"));
     }
   }
   if (total_bytes > kObjectBytesMax) return entity_too_large(kObjectBytesMax);

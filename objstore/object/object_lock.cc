@@ -4,6 +4,7 @@
 #include <fmt/format.h>
 
 #include "common/base/error_values.h"
+#include "common/base/moto_mode.h"
 #include "common/base/parse.h"
 #include "common/base/strings.h"
 #include "objstore/object/records/error_variants.h"
@@ -98,8 +99,10 @@ Status check_lock_request(const BucketInfo& bucket, WallTime now, const Extras& 
   TRY(require_lock(bucket));
   TRY(lock_of(bucket));  // it must be readable
   if (extras.retention && extras.retention->until <= now) {
-    return Error(Code::kInvalidArgument, "The retain until date must be in the future!")
-        .with(error_value::kArgument, "RetainUntilDate");
+    TRY(moto_mode::waive(
+        Error(Code::kInvalidArgument, "The retain until date must be in the future!")
+            .with(error_value::kArgument, "RetainUntilDate"),
+        "a retain-until date in the past"));
   }
   return {};
 }
@@ -134,8 +137,10 @@ Status check_removable(const BucketInfo& bucket, const ObjectRecord& record, Wal
 Status check_retention_change(const std::optional<Retention>& before,
                               const std::optional<Retention>& after, WallTime now, bool bypass) {
   if (after && after->until <= now) {
-    return Error(Code::kInvalidArgument, "The retain until date must be in the future!")
-        .with(error_value::kArgument, "RetainUntilDate");
+    TRY(moto_mode::waive(
+        Error(Code::kInvalidArgument, "The retain until date must be in the future!")
+            .with(error_value::kArgument, "RetainUntilDate"),
+        "a retain-until date in the past"));
   }
   if (!before || before->until <= now) return {};
   if (after && after->mode == before->mode && after->until >= before->until) return {};

@@ -158,7 +158,7 @@ bool outlasts_reset(const object::rows::RowName& name) {
 
 }  // namespace
 
-ObjectServer::ObjectServer(const io::Clock& real) : clock_(real) {}
+ObjectServer::ObjectServer(const io::Clock& real) : suite_clock_(real), clock_(suite_clock_) {}
 
 ObjectServer::~ObjectServer() = default;
 

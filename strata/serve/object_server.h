@@ -12,6 +12,7 @@
 #include "common/runtime/async/loop_threads.h"
 #include "common/runtime/io/clock.h"
 #include "common/runtime/io/file_system.h"
+#include "common/runtime/io/settable_clock.h"
 #include "common/runtime/io/space_ledger.h"
 #include "common/runtime/worker/peers.h"
 #include "common/runtime/worker/worker.h"
@@ -105,6 +106,8 @@ class ObjectServer {
   [[nodiscard]] std::vector<worker::Job> workers();
   // The clock for objects and accounts; Deps::clock is the real one.
   [[nodiscard]] io::MovableClock& clock() noexcept { return clock_; }
+  // What clock() takes for the real time.
+  [[nodiscard]] io::SettableClock& suite_clock() noexcept { return suite_clock_; }
   [[nodiscard]] const lifecycle::AdvanceDeps& advance_deps() const noexcept { return *advance_; }
   // Accounts, users and their keys.
   [[nodiscard]] iam::Directory& directory() noexcept { return *directory_; }
@@ -119,6 +122,7 @@ class ObjectServer {
   [[nodiscard]] Status flush();
 
   // In construction order; destroyed in reverse.
+  io::SettableClock suite_clock_;
   io::MovableClock clock_;
   bool temporary_ = false;
   std::unique_ptr<store::local::ReplicaSet> replicas_;  // either this,

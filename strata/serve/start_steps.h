@@ -18,6 +18,10 @@ void mount_control_routes(Runtime& runtime, Services& services, ControlApi& cont
 [[nodiscard]] Status add_testing_routes(gateway::Router& router, Runtime& runtime,
                                         Services& services, const TestingMark& testing);
 
+// The leniency and the clock of a moto suite.
+void add_moto_route(gateway::Router& router, Runtime& runtime, Services& services,
+                    const TestingMark& testing);
+
 // Bucket events: their payload formats, targets and dispatcher.
 // Call it after Services::open_queues, and before the APIs are opened. The dispatcher is not
 // started.

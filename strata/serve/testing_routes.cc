@@ -131,6 +131,7 @@ Status add_testing_routes(gateway::Router& router, Runtime& runtime, Services& s
     TRY(advance_clock(runtime, services, testing, by.advance));
     return clock_time(services.objects->clock());
   });
+  add_moto_route(router, runtime, services, testing);
   return add_cost_routes(router, runtime, services);
 }
 

@@ -8,6 +8,7 @@
 #include "common/base/codec/http_date.h"
 #include "common/base/codec/text.h"
 #include "common/base/error_values.h"
+#include "common/base/moto_mode.h"
 #include "common/base/parse.h"
 #include "common/base/strings.h"
 
@@ -82,6 +83,18 @@ std::pair<std::string_view, std::string_view> take_parameter(std::string_view& q
   std::string_view value = take_until(query, '&');
   const std::string_view name = take_until(value, '=');
   return {name, value};
+}
+
+Result<std::chrono::seconds> read_validity(std::string_view text) {
+  const std::optional<uint64_t> seconds = parse_u64(text);
+  if (seconds && *seconds >= 1 &&
+      *seconds <= static_cast<uint64_t>(kPresignedValidityMax.count())) {
+    return std::chrono::seconds(*seconds);
+  }
+  TRY(moto_mode::waive(refuse_header(kReasonQueryMalformed,
+                                     "X-Amz-Expires must be a number from 1 to 604800 seconds"),
+                       "a presigned URL whose lifetime is not between a second and a week"));
+  return std::chrono::seconds(kPresignedValidityMax);
 }
 
 }  // namespace
@@ -172,12 +185,7 @@ Result<Presigned> presigned_of(std::span<const std::pair<std::string, std::strin
              parse_amz_date(*fields.date, presigned.authorization.credential.scope,
                             kReasonQueryMalformed));
   presigned.amz_date = *fields.date;
-  const auto expires = parse_u64(*fields.expires);
-  if (!expires || *expires < 1 || *expires > static_cast<uint64_t>(kPresignedValidityMax.count())) {
-    return refuse_header(kReasonQueryMalformed,
-                         "X-Amz-Expires must be a number from 1 to 604800 seconds");
-  }
-  presigned.expires = std::chrono::seconds(*expires);
+  TRY_ASSIGN(presigned.expires, read_validity(*fields.expires));
   if (fields.token != nullptr) {
     if (fields.token->size() > kSecurityTokenBytesMax) {
       return refuse_header(kReasonQueryMalformed, "X-Amz-Security-Token is too long");
@@ -212,7 +220,8 @@ Status check_presigned_time(const Presigned& presigned, Time now) {
                  "the presigned URL is not valid yet: its date is in the future");
   }
   if (now > presigned.signed_at + presigned.expires) {
-    return Error(Code::kPermissionDenied, kReasonExpired, "Request has expired");
+    return moto_mode::waive(Error(Code::kPermissionDenied, kReasonExpired, "Request has expired"),
+                            "an expired presigned URL");
   }
   return {};
 }

@@ -8,6 +8,7 @@
 #include "common/auth/sigv4/error_variants.h"
 #include "common/auth/sigv4/grammar.h"
 #include "common/base/error_values.h"
+#include "common/base/moto_mode.h"
 #include "common/base/strings.h"
 
 namespace strata::sigv4 {
@@ -41,6 +42,30 @@ std::optional<std::array<std::string_view, 5>> split_credential(std::string_view
   return parts;
 }
 
+// Takes a malformed access key off the front of a credential. Such a key may hold slashes, so the
+// scope is counted from the end.
+std::optional<std::string_view> take_malformed_key(std::string_view& text) {
+  constexpr int kScopeParts = 4;
+  std::string_view key = text;
+  for (int i = 0; i < kScopeParts; ++i) {
+    const size_t slash = key.rfind('/');
+    if (slash == key.npos) return std::nullopt;
+    key = key.substr(0, slash);
+  }
+  if (is_access_key(key)) return std::nullopt;
+  text.remove_prefix(key.size());
+  return key;
+}
+
+// A long one may be a secret in the wrong place, and is cut.
+std::string describe_malformed_key(std::string_view key) {
+  constexpr size_t kShownBytesMax = 32;
+  if (key.empty()) return "an empty access key";
+  const bool cut = key.size() > kShownBytesMax;
+  return joined(
+      {"the malformed access key \"", cut ? key.substr(0, 4) : key, cut ? "...\"" : "\""});
+}
+
 }  // namespace
 
 std::string Scope::to_string() const {
@@ -55,6 +80,13 @@ Result<Credential> parse_credential(std::string_view text, std::string_view reas
   const auto refuse = [reason](std::string message) {
     return Error(Code::kInvalidArgument, reason, std::move(message));
   };
+  std::string mended;
+  if (const auto key = moto_mode::is_on() ? take_malformed_key(text) : std::nullopt) {
+    TRY(moto_mode::waive(refuse("the credential's access key is not valid"),
+                         describe_malformed_key(*key)));
+    mended = joined({"malformed", text});  // like any unknown key, it stands for the owner
+    text = mended;
+  }
   const auto parts = split_credential(text);
   if (!parts) {
     return refuse("the credential must be ACCESS_KEY/YYYYMMDD/REGION/SERVICE/aws4_request")

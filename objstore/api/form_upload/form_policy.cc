@@ -7,6 +7,7 @@
 #include "common/base/codec/http_date.h"
 #include "common/base/codec/json_reader.h"
 #include "common/base/codec/text.h"
+#include "common/base/moto_mode.h"
 #include "common/base/parse.h"
 #include "common/base/strings.h"
 #include "objstore/api/form_upload/reasons.h"
@@ -195,7 +196,9 @@ bool FormPolicy::mentions(std::string_view field) const {
 
 Status FormPolicy::check(const FormFields& fields, std::string_view bucket, std::string_view key,
                          io::WallTime now) const {
-  if (now >= expires_) return denied("Policy expired.");
+  if (now >= expires_) {
+    TRY(moto_mode::waive(denied("Policy expired."), "an expired presigned form"));
+  }
   for (const Condition& condition : conditions_) {
     std::string_view value = fields.get(condition.field);
     // Check the actual destination, not the form's own field.

@@ -6,6 +6,7 @@
 
 #include "common/base/codec/http_date.h"
 #include "common/base/error_values.h"
+#include "common/base/moto_mode.h"
 #include "common/base/parse.h"
 #include "common/gateway/advisor.h"
 #include "common/runtime/async/take_memory.h"
@@ -20,6 +21,7 @@
 #include "objstore/api/s3/delivery/access_log.h"
 #include "objstore/api/s3/key_accounts.h"
 #include "objstore/api/s3/minio/extensions.h"
+#include "objstore/api/s3/moto_waivers.h"
 #include "objstore/api/s3/object/post_object.h"
 #include "objstore/api/s3/preflight.h"
 #include "objstore/api/s3/request/copy_source.h"
@@ -50,6 +52,13 @@ Status check_customer_key_transport(const VerifiedRequest& request) {
   return invalid_request(
       "Requests specifying Server Side Encryption with Customer provided keys must be made "
       "over a secure connection.");
+}
+
+// Refuses with S3's rule, whose advice fits its clients. A lenient server reports every use of a
+// name, and not only the bucket's creation.
+Status check_addressed_bucket(std::string_view name) {
+  if (name.empty() || (!moto_mode::is_lenient() && object::check_bucket_name(name).ok())) return {};
+  return object::check_or_waive_s3_bucket_name(name);
 }
 
 }  // namespace
@@ -101,13 +110,19 @@ class S3Protocol::Handler final : public api::ObjectHandler {
 
   async::Task<Status> authorize() override {
     if (!verified_->bucket().empty() && !operation_->is(Trait::kCreatesBucket)) {
-      CO_TRY(co_await find_bucket(verified_->bucket()));
+      const Status found = co_await find_bucket(verified_->bucket());
+      if (!found.ok()) co_return waive_name_of_missing(verified_->bucket(), found.error());
       if (bucket_.settings().logging) begun_ = service_.clock.steady_now();
+    }
+    const Call call = this_call();
+    if (request_.caller.is_anonymous() && moto_mode::is_on()) {
+      CO_TRY_ASSIGN(const bool waived, co_await waive_signature(call));
+      if (waived) protocol_.authenticator_.treat_as_owners(*verified_);
     }
     // These operations authorize themselves once they have read their keys, tags or retention.
     if (operation_->is(Trait::kAuthorizesItself)) co_return Status();
-    const Call call = this_call();
     Status admitted = co_await authorize_action(call);
+    if (!admitted.ok()) co_return waive_policy(call, admitted.error());
     co_return admitted;
   }
 
@@ -207,9 +222,7 @@ class S3Protocol::Handler final : public api::ObjectHandler {
     if (service_.checks == Checks::kStrict || operation_->handler != delete_object) {
       CO_TRY(check_version_kept(call.bucket, request.query().find("versionId")));
     }
-    if (!request.bucket().empty() && !object::check_bucket_name(request.bucket()).ok()) {
-      CO_TRY(object::check_s3_bucket_name(request.bucket()));  // its advice fits S3's clients
-    }
+    CO_TRY(check_addressed_bucket(request.bucket()));
     if (!request.key().empty()) CO_TRY(object::check_key(request.key()));
     if (!stray_condition(request.headers(), *operation_).empty()) {
       CO_TRY(co_await check_stray_conditions(call));

@@ -45,6 +45,12 @@ struct Deps {
   [[nodiscard]] std::string now_seconds() const;
 };
 
+// Such as "aws-cn". Always "aws" outside moto mode: stored queues and topics are found by their
+// ARNs.
+[[nodiscard]] std::string_view partition_of(std::string_view region);
+// The service of the ARN that a text begins with, or empty.
+[[nodiscard]] std::string_view service_in_arn(std::string_view text);
+
 // The parsed ARN of a queue, topic or subscription.
 struct Arn {
   std::string service{};  // "sqs" or "sns"

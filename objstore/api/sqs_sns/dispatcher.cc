@@ -6,6 +6,7 @@
 
 #include "common/base/backoff.h"
 #include "common/base/log.h"
+#include "common/base/moto_mode.h"
 #include "common/runtime/async/when_all.h"
 #include "objstore/api/sqs_sns/attributes.h"
 #include "objstore/api/sqs_sns/parked_posts.h"
@@ -125,7 +126,7 @@ async::Task<Status> Dispatcher::make_round() {
     if (names.empty()) break;
     for (const std::string& queue_id : names) {
       after = queue_id;
-      if (queue_id.starts_with("arn:aws:sns:")) {
+      if (service_in_arn(queue_id) == "sns") {
         begin_work(queue_id);
       } else if (queue_id <= resume) {
         after = resume;
@@ -181,12 +182,13 @@ async::Task<void> Dispatcher::work_on(std::string queue_id) {
 // A queue id is in the catalog before it gets its first message, and ids are never reused. So a
 // stored queue that the catalog does not refer to is garbage.
 async::Task<Result<bool>> Dispatcher::step(const std::string& queue_id, size_t posts) {
-  const bool of_queue = queue_id.starts_with("arn:aws:sqs:");
+  const bool of_queue = service_in_arn(queue_id) == "sqs";
   std::string arn = queue_id.substr(0, queue_id.rfind(of_queue ? '/' : ':'));
   CO_TRY_ASSIGN(const auto owner, co_await deps_.catalog.find_confirmed(std::move(arn)));
   if (owner && owner->queue_id == queue_id) {
     const uint64_t age_ms = 1000 * number_at(*owner, "MessageRetentionPeriod");
-    CO_TRY(co_await deps_.message_store.expire(queue_id, age_ms));
+    // Between two frozen times a suite's clock is the real one. Calls still expire what they meet.
+    if (!moto_mode::is_on()) CO_TRY(co_await deps_.message_store.expire(queue_id, age_ms));
     if (posts == 0 || !owner->is_moving()) co_return owner->is_moving();
     CO_TRY(co_await run_move_task(*owner));
     co_return false;

@@ -41,7 +41,8 @@ class BuiltInTarget final : public events::Target {
 
  private:
   [[nodiscard]] Source source_of(const std::string& bucket, const std::string& owner) const {
-    return {kS3Principal, "arn:aws:s3:::" + bucket, owner.empty() ? deps_.owner_account : owner};
+    return {kS3Principal, "arn:" + std::string(partition_of(arn_.region)) + ":s3:::" + bucket,
+            owner.empty() ? deps_.owner_account : owner};
   }
 
   // Delivers the notices that the policy allows, in one commit per queue.

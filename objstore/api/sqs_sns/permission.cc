@@ -4,6 +4,7 @@
 #include <fmt/format.h>
 
 #include "common/auth/access/evaluate.h"
+#include "common/base/moto_mode.h"
 #include "objstore/api/sqs_sns/queue_encryption.h"
 
 namespace strata::queues {
@@ -38,7 +39,7 @@ Result<access::NamedPolicy> policy_of(const Resource* resource) {
 }
 
 Status check_source(const Deps& deps, const Resource& resource, const Source& source) {
-  const bool to_queue = resource.arn.starts_with("arn:aws:sqs:");
+  const bool to_queue = service_in_arn(resource.arn) == "sqs";
   const Arn arn = Arn::parse(resource.arn, to_queue ? "sqs" : "sns").value_or(Arn());
   const std::string_view action = to_queue ? "sqs:SendMessage" : "sns:Publish";
   TRY_ASSIGN(const access::NamedPolicy policy, policy_of(&resource));
@@ -55,9 +56,10 @@ Status check_source(const Deps& deps, const Resource& resource, const Source& so
               access::PolicyEffect::kAllow;
   }
   if (allowed) return {};
-  return Error(Code::kPermissionDenied,
-               fmt::format("the policy of {} does not allow {} to {} for {}", resource.arn, action,
-                           source.service, source.arn));
+  const Error denied(Code::kPermissionDenied,
+                     fmt::format("the policy of {} does not allow {} to {} for {}", resource.arn,
+                                 action, source.service, source.arn));
+  return moto_mode::waive(denied, denied.message);
 }
 
 }  // namespace
@@ -75,9 +77,12 @@ Status check_caller(const access::Principal& who, access::RequestInfo info,
                                   .owner_root_is_exempt = operation.trait == Trait::kRootIsExempt};
   const access::Decision decision = access::evaluate(who, {action, name, &context}, side);
   if (decision.allowed) return {};
-  return Error(Code::kPermissionDenied,
+  Error denied(Code::kPermissionDenied,
                fmt::format("User: {} is not authorized to perform: {} on resource: {} ({})",
                            who.arn.empty() ? "anonymous" : who.arn, action, name, decision.reason));
+  if (who.kind != access::CallerKind::kRoot || who.account != arn.account) return denied;
+  return moto_mode::waive(std::move(denied),
+                          fmt::format("{}, which the policy of {} denies", action, name));
 }
 
 async::Task<Result<Resource>> find_destination(const Deps& deps, std::string arn, Source source) {

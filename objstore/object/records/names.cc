@@ -7,6 +7,7 @@
 
 #include "common/base/codec/text.h"
 #include "common/base/error_values.h"
+#include "common/base/moto_mode.h"
 #include "common/base/strings.h"
 
 namespace strata::object {
@@ -37,9 +38,13 @@ Error bad_bucket_name(std::string_view why) {
                fmt::format("not a valid bucket name: {}", why));
 }
 
-}  // namespace
+// moto checks only the length, and botocore the characters. /_strata stays the server's.
+bool is_moto_bucket_name(std::string_view name) {
+  return name.size() >= kBucketNameMin && name.size() <= kBucketNameMax &&
+         is_alphanumeric_or(name, "._-") && name != "_strata";
+}
 
-Status check_bucket_name(std::string_view name) {
+Status check_cloud_bucket_name(std::string_view name) {
   constexpr std::string_view kLengths =
       "use 3 to 63 characters, or up to 222 with at most 63 between two dots";
   if (name.size() < kBucketNameMin || name.size() > kDottedBucketNameMax) {
@@ -63,6 +68,14 @@ Status check_bucket_name(std::string_view name) {
   return {};
 }
 
+}  // namespace
+
+Status check_bucket_name(std::string_view name) {
+  Status checked = check_cloud_bucket_name(name);
+  if (!checked.ok() && moto_mode::was_lenient() && is_moto_bucket_name(name)) return {};
+  return checked;
+}
+
 Status check_s3_bucket_name(std::string_view name) {
   if (name.size() < kBucketNameMin || name.size() > kBucketNameMax) {
     return bad_bucket_name("use 3 to 63 characters");
@@ -70,7 +83,7 @@ Status check_s3_bucket_name(std::string_view name) {
   if (!is_alphanumeric_or(name, ".-") || std::ranges::any_of(name, is_upper)) {
     return bad_bucket_name("use lower-case letters, digits, dots and hyphens only");
   }
-  TRY(check_bucket_name(name));
+  TRY(check_cloud_bucket_name(name));
   for (const std::string_view prefix : kReservedPrefixes) {
     if (name.front() == prefix.front() && name.starts_with(prefix)) {
       return bad_bucket_name(fmt::format("the beginning {} is reserved", prefix));
@@ -82,6 +95,13 @@ Status check_s3_bucket_name(std::string_view name) {
     }
   }
   return {};
+}
+
+Status check_or_waive_s3_bucket_name(std::string_view name) {
+  Status checked = check_s3_bucket_name(name);
+  if (checked.ok() || !is_moto_bucket_name(name)) return checked;
+  return moto_mode::waive(checked.error(),
+                          fmt::format("\"{}\", {}", name, checked.error().message));
 }
 
 Status check_key(std::string_view key) {

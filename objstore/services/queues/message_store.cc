@@ -6,6 +6,7 @@
 #include <algorithm>
 
 #include "common/base/log.h"
+#include "common/base/moto_mode.h"
 #include "common/base/parse.h"
 #include "common/runtime/records/race_retry.h"
 #include "objstore/services/queues/queue_repair.h"
@@ -107,6 +108,21 @@ async::Task<Status> remove_oldest(QueueTransaction& change, std::string end, boo
   }
   more = rows.size() == kRemovedAtOnce;
   if (closes && !more) change.close();
+  co_return Status();
+}
+
+// After the clock was set back, messages that were sent without a delay would be hidden. Makes one
+// page of them due, from the key `from`. `next` becomes the next page's key, or empty.
+async::Task<Status> show_undelayed(QueueTransaction& change, std::string from, std::string& next) {
+  CO_TRY_ASSIGN(const auto rows, co_await change.rows_from(RowKind::kHead, from, kRemovedAtOnce));
+  for (const store::Row& row : rows) {
+    CO_TRY_ASSIGN(const MessageHead head, decode_head(row.value));
+    if (head.receives != 0 || head.due_ms > number_in(row.key)) continue;
+    MessageHead shown = head;
+    shown.due_ms = change.now_ms();
+    if (shown.due_ms < head.due_ms) change.update(row.key, head, shown);
+  }
+  next = rows.size() == kRemovedAtOnce ? rows.back().key + '\0' : std::string();
   co_return Status();
 }
 
@@ -331,6 +347,11 @@ async::Task<Status> MessageStore::expire(std::string queue_id, uint64_t age_ms) 
     return remove_oldest(made, sortable(newest + 1), false, more);
   };
   while (more) CO_TRY(co_await change(queue_id, step));
+  if (!moto_mode::is_on()) co_return Status();
+  std::string from = sortable(now_ms() + 1);
+  std::string next;
+  const Step show = [&](QueueTransaction& made) { return show_undelayed(made, from, next); };
+  for (; !from.empty(); from = next) CO_TRY(co_await change(queue_id, show));
   co_return Status();
 }
 

@@ -79,7 +79,8 @@ class MessageStore {
   // were never received.
   [[nodiscard]] async::Task<Result<std::vector<std::string>>> set_visibility(
       std::string queue_id, std::vector<VisibilityChange> changes);
-  // Deletes the messages that are at least `age_ms` old.
+  // Deletes the messages that are at least `age_ms` old. In moto mode, whose clock can go back, it
+  // also makes those due that were sent later than now and without a delay.
   [[nodiscard]] async::Task<Status> expire(std::string queue_id, uint64_t age_ms);
   // Does one bounded step of deleting the queue. Returns whether it is gone.
   [[nodiscard]] async::Task<Result<bool>> discard_some(std::string queue_id);

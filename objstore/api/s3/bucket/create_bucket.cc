@@ -215,7 +215,7 @@ bool may_create_again(const Call& call, bool in_classic_region) {
 
 // AWS's rule is for new buckets only: rclone "creates" a bucket before it writes to it.
 async::Task<Status> check_name_of_new(const Call& call) {
-  Status checked = object::check_s3_bucket_name(call.request.bucket());
+  Status checked = object::check_or_waive_s3_bucket_name(call.request.bucket());
   if (checked.ok() || call.request.headers().get("x-strata-bucket-names") == "any") {
     co_return Status();
   }

@@ -8,6 +8,7 @@
 #include "common/base/codec/encoded_word.h"
 #include "common/base/codec/http_date.h"
 #include "common/base/error_values.h"
+#include "common/base/moto_mode.h"
 #include "common/base/parse.h"
 #include "common/base/strings.h"
 #include "objstore/api/s3/request/amz_headers.h"
@@ -260,8 +261,9 @@ Result<object::Attributes> parse_attributes(const http::Headers& headers) {
   size_t bytes = 0;
   for (const auto& [name, value] : metadata) bytes += name.size() + value.size();
   if (bytes > kMetadataBytesMax) {
-    return Error(Code::kTooLarge, object::reason::kMetadataTooLarge,
-                 "Your metadata headers exceed the maximum allowed metadata size");
+    TRY(moto_mode::waive(Error(Code::kTooLarge, object::reason::kMetadataTooLarge,
+                               "Your metadata headers exceed the maximum allowed metadata size"),
+                         "more than 2 KiB of user metadata"));
   }
   return attributes;
 }

@@ -10,6 +10,7 @@
 #include "common/base/codec/text.h"
 #include "common/base/digest/checksum.h"
 #include "common/base/error_values.h"
+#include "common/base/moto_mode.h"
 #include "common/gateway/error_variants.h"
 #include "common/runtime/io/movable_clock.h"
 #include "objstore/api/s3/request/amz_headers.h"
@@ -148,7 +149,18 @@ Status Authenticator::check_scope(const sigv4::Scope& scope, std::string_view re
 
 bool Authenticator::is_open(std::string_view access_key) const {
   if (options_.open_key.empty()) return false;
-  return access_key == options_.open_key || credentials_.find(access_key) == nullptr;
+  if (access_key == options_.open_key) return true;
+  const std::shared_ptr<const access::Credential> found = credentials_.find(access_key);
+  if (found == nullptr) return true;
+  // To moto, the other built-in keys are keys like any.
+  return moto_mode::is_lenient() && found->session_token.empty() &&
+         found->caller.principal->arn ==
+             credentials_.find(options_.open_key)->caller.principal->arn;
+}
+
+void Authenticator::treat_as_owners(VerifiedRequest& request) const {
+  CHECK(!options_.open_key.empty());
+  request.caller_ = credentials_.find(options_.open_key)->caller;
 }
 
 Result<std::shared_ptr<const access::Credential>> Authenticator::known(
@@ -156,7 +168,8 @@ Result<std::shared_ptr<const access::Credential>> Authenticator::known(
   if (is_open(access_key)) {
     const bool own_account =
         options_.root_of && access_key != options_.open_key && access::is_account_id(access_key);
-    if (!own_account) return credentials_.find(options_.open_key);
+    // moto reads no account from a key.
+    if (!own_account || moto_mode::is_lenient()) return credentials_.find(options_.open_key);
     auto root = std::make_shared<access::Credential>();
     root->caller = options_.root_of(std::string(access_key));
     return std::shared_ptr<const access::Credential>(std::move(root));

@@ -117,6 +117,9 @@ class Authenticator {
                                                             std::string_view body,
                                                             bool may_be_unsigned);
 
+  // Makes an unsigned request the owner's. Needs an open key, with which anybody could sign it.
+  void treat_as_owners(VerifiedRequest& request) const;
+
   // Details for an error from verify() or verify_form(): the unknown key, or the strings that were
   // signed. form: null if the request has none.
   [[nodiscard]] ErrorDetails explain(std::string_view code, const ParsedRequest& request,

@@ -2,6 +2,7 @@
 #include "common/auth/sigv4/version2.h"
 #include "common/base/codec/http_date.h"
 #include "common/base/error_values.h"
+#include "common/base/moto_mode.h"
 #include "common/runtime/io/movable_clock.h"
 #include "objstore/api/form_upload/form_policy.h"
 #include "objstore/api/s3/request/authentication_errors.h"
@@ -63,8 +64,9 @@ Result<access::Caller> Authenticator::verify_policy(const form_upload::FormField
                  "Invalid according to Policy: its date is in the future.");
   }
   if (now > signed_at + kPolicyAgeMax) {
-    return Error(Code::kPermissionDenied, sigv4::kReasonExpired,
-                 "Invalid according to Policy: Policy expired.");
+    TRY(moto_mode::waive(Error(Code::kPermissionDenied, sigv4::kReasonExpired,
+                               "Invalid according to Policy: Policy expired."),
+                         "an expired presigned form"));
   }
   TRY(check_scope(credential.scope, code::kInvalidArgument,
                   "Error parsing the X-Amz-Credential field"));

@@ -3,6 +3,7 @@
 
 #include "common/auth/sigv4/version2.h"
 #include "common/base/codec/http_date.h"
+#include "common/base/moto_mode.h"
 #include "common/base/parse.h"
 #include "common/runtime/io/movable_clock.h"
 #include "objstore/api/s3/request/authentication_errors.h"
@@ -57,7 +58,9 @@ Result<V2Claim> v2_query_claim(const Query& query, sigv4::Time now) {
     return bad_query("Invalid date (should be seconds since epoch): " + *expires);
   }
   if (now > sigv4::Time(std::chrono::seconds(*seconds))) {
-    return Error(Code::kPermissionDenied, sigv4::kReasonExpired, "Request has expired");
+    TRY(moto_mode::waive(
+        Error(Code::kPermissionDenied, sigv4::kReasonExpired, "Request has expired"),
+        "an expired presigned URL"));
   }
   return V2Claim{{*access_key, *signature}, *expires};
 }

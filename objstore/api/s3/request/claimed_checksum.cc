@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "common/base/codec/text.h"
+#include "common/base/moto_mode.h"
 #include "common/base/parse.h"
 #include "objstore/api/s3/request/errors.h"
 
@@ -136,8 +137,10 @@ Result<std::optional<std::string>> parse_content_md5(const http::Headers& header
   if (header == nullptr) return std::optional<std::string>();
   auto raw = codec::from_base64(*header);
   if (!raw || raw->size() != kMd5Bytes) {
-    return Error(Code::kInvalidArgument, code::kInvalidDigest,
-                 "The Content-MD5 you specified was invalid.");
+    TRY(moto_mode::waive(Error(Code::kInvalidArgument, code::kInvalidDigest,
+                               "The Content-MD5 you specified was invalid."),
+                         "a malformed Content-MD5"));
+    raw.reset();
   }
   return raw;
 }

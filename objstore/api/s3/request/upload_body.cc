@@ -6,6 +6,7 @@
 
 #include "common/base/codec/text.h"
 #include "common/base/error_values.h"
+#include "common/base/moto_mode.h"
 #include "common/base/parse.h"
 #include "objstore/api/s3/request/errors.h"
 #include "objstore/object/checksums.h"
@@ -113,10 +114,11 @@ Status UploadBody::verify_end() {
   if (!md5_) return {};
   const std::string md5 = md5_->finish();
   if (md5 == *expected_md5_) return {};
-  return Error(Code::kInvalidArgument, code::kBadDigest,
-               "The Content-MD5 you specified did not match what we received.")
-      .with(error_value::kStated, codec::to_base64(*expected_md5_))
-      .with(error_value::kActual, codec::to_base64(md5));
+  Error wrong = Error(Code::kInvalidArgument, code::kBadDigest,
+                      "The Content-MD5 you specified did not match what we received.")
+                    .with(error_value::kStated, codec::to_base64(*expected_md5_))
+                    .with(error_value::kActual, codec::to_base64(md5));
+  return moto_mode::waive(std::move(wrong), "a Content-MD5 that does not match the body");
 }
 
 void UploadBody::add_default_checksum() {
@@ -140,14 +142,16 @@ Status UploadBody::verify_checksum() {
     }
     claimed_->value = std::move(parsed.value);
   }
-  if (checksum_->finish() != *claimed_->value) {
-    return Error(Code::kInvalidArgument, code::kBadDigest,
-                 "The " + std::string(digest::checksum_name(claimed_->algorithm)) +
-                     " you specified did not match the calculated checksum.");
+  std::string actual = checksum_->finish();
+  if (actual != *claimed_->value) {
+    TRY(moto_mode::waive(Error(Code::kInvalidArgument, code::kBadDigest,
+                               "The " + std::string(digest::checksum_name(claimed_->algorithm)) +
+                                   " you specified did not match the calculated checksum."),
+                         "a checksum that does not match the body"));
   }
   object::StoredChecksum verified;
   verified.algorithm = claimed_->algorithm;
-  verified.value = *claimed_->value;
+  verified.value = std::move(actual);
   verified_.push_back(std::move(verified));
   return {};
 }

@@ -4,6 +4,7 @@
 #include <string>
 #include <utility>
 
+#include "common/base/moto_mode.h"
 #include "objstore/object/bucket_config/cache/bucket_restrictions.h"
 #include "objstore/object/encryption/envelope.h"
 #include "objstore/object/encryption/key_ring.h"
@@ -62,9 +63,10 @@ Result<Choice> kms_choice(const KeyContext& context, std::string_view id) {
   const bool any = context.options.make_any_key;
   choice.make_key =
       id.empty() || ((plain || any) && encryption::check_key_name(choice.key_name).ok());
-  // Clients compare the returned ARN with the one that they sent.
-  const bool as_given =
-      plain || (any && id.starts_with("arn:") && id.size() <= encryption::kKeyTextBytesMax);
+  // Clients compare the returned ARN with the one that they sent. moto returns any id as given.
+  const bool echoed = id.starts_with("arn:") || (moto_mode::is_lenient() && !id.empty()) ||
+                      (moto_mode::is_on() && id.starts_with("alias/"));
+  const bool as_given = plain || (any && echoed && id.size() <= encryption::kKeyTextBytesMax);
   std::string_view shown = choice.key_name;
   if (context.options.default_key_by_id && shown == encryption::kDefaultKmsKeyName)
     shown = kDefaultKmsKeyId;
