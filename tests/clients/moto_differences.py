@@ -1,12 +1,10 @@
 """Where a suite notices that Strata is not moto: the list in docs/reference/moto.md, as a pytest suite.
 python_moto_option_test.py runs it on both."""
 
-import json
 import os
 
 import boto3
 import pytest
-import requests
 from botocore.exceptions import ClientError
 from moto import mock_aws
 
@@ -37,11 +35,6 @@ def error_of(call, **parameters):
     return None
 
 
-@pytest.mark.parametrize("name", ["my_bucket", "MyBucket"])
-def test_bucket_names(name):
-    assert error_of(s3.create_bucket, Bucket=name) == expected(moto=None, strata="InvalidBucketName")
-
-
 def test_a_quiet_delete():
     answer = s3.delete_objects(Bucket="photos", Delete={"Objects": [{"Key": "cat"}], "Quiet": True})
     assert ("Deleted" in answer) == expected(moto=True, strata=False)
@@ -51,30 +44,8 @@ def test_the_checksum_type_in_a_listing():
     assert ("ChecksumType" in s3.list_objects_v2(Bucket="photos")["Contents"][0]) == expected(moto=False, strata=True)
 
 
-def test_a_wrong_digest():
-    assert error_of(s3.put_object, **CAT, ContentMD5="A" * 22 + "==") == expected(moto=None, strata="BadDigest")
-
-
-def test_an_object_in_a_public_bucket():
-    s3.put_bucket_acl(Bucket="photos", ACL="public-read")
-    s3.put_object(**CAT)
-    assert requests.get("https://photos.s3.amazonaws.com/cat").status_code == expected(moto=200, strata=403)
-
-
-def test_anonymous_requests():
-    assert requests.get("https://photos.s3.amazonaws.com/").status_code == expected(moto=200, strata=403)
-    assert requests.put("https://photos.s3.amazonaws.com/dog", b"woof").status_code == expected(moto=200, strata=403)
-
-
-def test_an_expired_url():
-    url = s3.generate_presigned_url("get_object", CAT, ExpiresIn=-60)
-    assert requests.get(url).status_code == expected(moto=200, strata=403)
-
-
-def test_a_policy_that_denies_listing():
-    s3.put_bucket_policy(Bucket="photos", Policy=json.dumps({"Version": "2012-10-17", "Statement": [
-        {"Effect": "Deny", "Principal": "*", "Action": "s3:ListBucket", "Resource": "arn:aws:s3:::photos"}]}))
-    assert error_of(s3.list_objects_v2, Bucket="photos") == expected(moto=None, strata="AccessDenied")
+def test_a_head_in_a_missing_bucket():
+    assert error_of(s3.head_object, Bucket="missing", Key="cat") == expected(moto="NoSuchBucket", strata="404")
 
 
 def test_an_http_subscription(closed_port):

@@ -40,6 +40,7 @@ def pytest_addoption(pluginmanager: "pytest.PytestPluginManager") -> None:  # py
     pluginmanager.import_plugin("strata_storage.moto_option")
     pluginmanager.import_plugin("strata_storage.fault_marker")
     pluginmanager.import_plugin("strata_storage.ignored_summary")
+    pluginmanager.import_plugin("strata_storage.would_fail_summary")
 
 
 def _words(strata_arguments: Sequence[str]) -> tuple[str, ...]:

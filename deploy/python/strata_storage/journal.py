@@ -70,6 +70,10 @@ def check_complete(found: Mapping[str, Any]) -> None:
                           "call requests.clear() before the part that you examine, or pass after=ID")
 
 
+def _steady_seconds() -> float:
+    return time.clock_gettime(time.CLOCK_MONOTONIC)  # freezegun stops time.monotonic()
+
+
 class Journal:
     """The filters are api, operation, method, bucket, key, caller, error, rule and request_id, with * and ?;
     status, as 404 or "5xx"; and after, the id of a record."""
@@ -90,14 +94,14 @@ class Journal:
 
     def wait(self, count: int = 1, *, timeout: Union[float, datetime.timedelta] = 10, **filters: Any) -> list[Request]:
         """The oldest `count` matching requests in the journal, as soon as there are so many; else TimeoutError."""
-        deadline = time.monotonic() + seconds_of(timeout)
+        deadline = _steady_seconds() + seconds_of(timeout)
         while True:
-            wait_ms = math.ceil(min(max(deadline - time.monotonic(), 0) * 1000, WAIT_MS_MAX))
+            wait_ms = math.ceil(min(max(deadline - _steady_seconds(), 0) * 1000, WAIT_MS_MAX))
             found = self._find(filters, limit=count, at_least=count, wait_ms=wait_ms)
             if found["count"] >= count:
                 return records_in(found)
             check_complete(found)
-            if time.monotonic() >= deadline:
+            if _steady_seconds() >= deadline:
                 raise TimeoutError(f"{found['count']} of {count} requests matching {filters} came within "
                                    f"{seconds_of(timeout):g} s")
 

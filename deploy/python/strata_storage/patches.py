@@ -67,7 +67,7 @@ def wrapped(module_name: str, path: str, around: Callable[..., Any], optional: b
     replaced: list[tuple[Any, Any, Any]] = []
 
     def replace(module: ModuleType) -> None:
-        if optional and not hasattr(module, path.partition(".")[0]):
+        if optional and functools.reduce(lambda at, part: getattr(at, part, None), path.split("."), module) is None:
             return
         owner = functools.reduce(getattr, classes, module)
         original = getattr(owner, name)

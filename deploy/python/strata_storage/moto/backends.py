@@ -26,6 +26,7 @@ SCOPE = re.compile(r"/\d{8}/(?P<region>[^/]{0,64})/(?P<service>[\w.-]{1,64})/aws
 
 _lock = threading.RLock()
 _emulator: Optional[Emulator] = None
+_is_parents = False  # whether this process was forked from the one that started _emulator
 
 
 class ServiceNotAvailable(NotImplementedError):
@@ -80,13 +81,37 @@ def before_reset() -> None:
 def erase() -> None:
     """A reset that is not the test's."""
     trace_needs.forget()
+    leave_parent()
     emulator().reset()
     original.reset()
 
 
+def after_fork(is_worker: bool) -> None:
+    """In the child. Only a worker goes on with its parent's servers."""
+    global _lock, _emulator, _is_parents
+    _lock, _is_parents = threading.RLock(), is_worker
+    if not is_worker:
+        _emulator = None
+        original.forget_server()
+
+
+def leave_parent() -> Optional[Emulator]:
+    """If the server is that of the parent process, returns it, and emulator() will start another."""
+    global _emulator, _is_parents
+    with _lock:
+        if not _is_parents or _emulator is None:
+            return None
+        parents, _emulator, _is_parents = _emulator, None, False
+        original.forget_server()
+        if os.environ.get("AWS_ENDPOINT_URL") == parents.endpoint:
+            os.environ["AWS_ENDPOINT_URL"] = emulator().endpoint
+        return parents
+
+
 def reset() -> None:
-    before_reset()
-    emulator().reset()
+    if leave_parent() is None:
+        before_reset()
+        emulator().reset()
     original.reset()
 
 

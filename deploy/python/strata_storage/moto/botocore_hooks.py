@@ -12,7 +12,7 @@ from typing import Any, Optional, Union
 from urllib.parse import urlsplit
 
 from strata_storage import aws_endpoints, aws_redirect, server
-from strata_storage.moto import backends, original, request_needs, routing
+from strata_storage.moto import aio_patches, backends, original, request_needs, routing
 from strata_storage.patches import wrapped
 
 ACCESS_KEY, SECRET_KEY = "FOOBARKEY", "FOOBARSECRET"  # moto's
@@ -70,7 +70,10 @@ async def _send_async(send: Any, endpoint: Any, request: Any) -> Any:
     if _is_mocked(endpoint, request.url):
         to = _destination(endpoint, request)
         request = _rerouted(request, routing.to_moto(to) if isinstance(to, str) else to)
-    return await send(endpoint, request)
+    aio_patches.before_send(request)
+    response = await send(endpoint, request)
+    aio_patches.after_send(response)
+    return response
 
 
 def _proxy_for(choose: Any, configuration: Any, url: str) -> Optional[str]:

@@ -8,7 +8,8 @@ from collections.abc import Callable, Iterator, Mapping
 from typing import Any, Optional, TypeVar, overload
 
 from strata_storage import clients
-from strata_storage.moto import backends, botocore_hooks, decorators, http_hooks, links, needs, original, routing
+from strata_storage.moto import (backends, botocore_hooks, decorators, forks, http_hooks, links, mode, needs, original,
+                                 routing)
 
 Config = Mapping[str, Any]
 Decorated = TypeVar("Decorated", bound=Callable[..., Any])
@@ -28,6 +29,8 @@ def _environment(core: Config) -> dict[str, str]:
 
 class MockAWS:
     """A decorator of functions and classes, a context manager, and start() with stop()."""
+
+    _is_substitute = False  # whether a suite has it under one of moto's names
 
     def __init__(self, config: Optional[Config] = None) -> None:
         self._for_moto = dict(config or {})
@@ -59,6 +62,8 @@ class MockAWS:
                 stack.enter_context(botocore_hooks.mocked())
                 stack.enter_context(http_hooks.mocked())
                 stack.enter_context(links.watched())
+            stack.enter_context(mode.of_mock(self._is_substitute))
+            forks.copy_parents_data()
             new_session = not _undo and self._core.get("reset_boto3_session", True)
             stack.enter_context(clients.exported(_environment(self._core), new_session))
             if self._for_moto and original.is_installed():

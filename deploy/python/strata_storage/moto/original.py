@@ -113,5 +113,10 @@ def address() -> str:
         return f"127.0.0.1:{_http_server().server_port}"
 
 
+def forget_server() -> None:
+    """In a forked child, whose address() would still be its parent's."""
+    _http_server.cache_clear()
+
+
 def listens_on(host_and_port: str) -> bool:
     return _http_server.cache_info().currsize > 0 and host_and_port == address()

@@ -7,7 +7,7 @@ import socket
 import threading
 from typing import Optional
 
-from strata_storage.moto import backends, original, relay_needs
+from strata_storage.moto import backends, mode, original, relay_needs
 
 HEAD_BYTES_MAX = 256 * 1024
 BLOCK_BYTES = 256 * 1024
@@ -65,6 +65,7 @@ class Relay:
         body = self._input.read(self._exchange.body_bytes_wanted())
         if refusal := self._exchange.refusal(body):
             self._refuse(refusal)
+        mode.update()
         server = self._connection(address)
         server.sendall(head.encode("latin-1") + body)
         if "chunked" not in _header(head, "transfer-encoding").lower():

@@ -7,7 +7,7 @@ from typing import Any, NamedTuple, Optional
 from urllib.parse import urlsplit
 
 from strata_storage.control import RealCloudError
-from strata_storage.moto import backends, needs, original, request_needs
+from strata_storage.moto import backends, mode, needs, original, request_needs
 from strata_storage.moto.notes import Note
 
 AWS_HOST = re.compile(r".+\.(amazonaws\.(com|com\.cn|eu)|(api|on)\.aws|amazonwebservices\.com\.cn|c2s\.ic\.gov"
@@ -71,6 +71,7 @@ def to_strata(service: str, url: str) -> Optional[Route]:
     """None: the request is for moto."""
     _check_config(service, url)
     if backends.is_for_strata(service, target_of(url)):
+        mode.update()
         parts = urlsplit(url)
         return Route(backends.emulator().endpoint + target_of(url),
                      {"Host": _host_for_strata(parts.netloc), "X-Forwarded-Proto": parts.scheme})

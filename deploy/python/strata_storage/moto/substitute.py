@@ -12,12 +12,22 @@ from collections.abc import Iterator
 from typing import Any
 from unittest import mock
 
-from strata_storage.moto import DEFAULT_ACCOUNT_ID, MockAWS, ThreadedMotoServer, mock_aws, original, server
+from strata_storage.moto import DEFAULT_ACCOUNT_ID, MockAWS, ThreadedMotoServer, mode, original, server
 from strata_storage.patches import wrapped
 from strata_storage.scratch import scratch_folder
 
 PROGRAM = "strata_storage.moto"
 Modules = dict[str, dict[str, Any]]
+
+
+class SubstituteMock(MockAWS):
+    """Unlike the one that a suite imports from this package, it takes what moto takes."""
+
+    _is_substitute = True
+
+
+def mock_aws(func: Any = None, config: Any = None) -> Any:
+    return SubstituteMock(config) if func is None else SubstituteMock(config)(func)
 
 
 def _already_patched(client: Any) -> None:
@@ -35,7 +45,7 @@ DECORATORS = {f"mock_{name}": mock_aws for name in ("aws", "s3", "sqs", "sns", "
 CORE = {"DEFAULT_ACCOUNT_ID": DEFAULT_ACCOUNT_ID, "patch_client": _already_patched, "patch_resource": _already_patched}
 REPLACED: Modules = {"moto": DECORATORS, "moto.core.decorator": {"mock_aws": mock_aws}}
 WITHOUT_MOTO: Modules = {"moto": {"__version__": "5.0.0"}, "moto.core": CORE, "moto.core.decorator": {},
-                         "moto.core.models": {**CORE, "MockAWS": MockAWS}, "moto.moto_server": {}}
+                         "moto.core.models": {**CORE, "MockAWS": SubstituteMock}, "moto.moto_server": {}}
 # moto's own need Flask.
 SERVERS: Modules = {
     "moto.server": {"ThreadedMotoServer": ThreadedMotoServer, "main": server.main, "__getattr__": _of_motos_server},
@@ -70,6 +80,8 @@ def _start_process(start: Any, process: Any, /, args: Any, *arguments: Any, **ke
         args = args.replace(" -m moto.server", " -m " + PROGRAM)
     elif isinstance(args, (list, tuple)) and "moto.server" in args:
         args = [PROGRAM if pair == ("-m", "moto.server") else pair[1] for pair in zip(["", *args], args)]
+    if keywords.get("env") is not None and any(name in str(args) for name in (PROGRAM, "moto_server")):
+        keywords["env"] = {**keywords["env"], **mode.variables()}
     start(process, args, *arguments, **keywords)
 
 
