@@ -59,6 +59,11 @@ def _wrapper(original: Any, choose: Callable[[], Any]) -> Any:
     return functools.wraps(original)(call_async if inspect.iscoroutinefunction(original) else call)
 
 
+def _has(owner: Any, path: str) -> bool:
+    name, _, rest = path.partition(".")
+    return hasattr(owner, name) and (not rest or _has(getattr(owner, name), rest))
+
+
 @contextlib.contextmanager
 def wrapped(module_name: str, path: str, around: Callable[..., Any], optional: bool = False) -> Iterator[None]:
     """For a `with` block, a call of the module's function or "Class.method" is around(original, *arguments).
@@ -67,7 +72,7 @@ def wrapped(module_name: str, path: str, around: Callable[..., Any], optional: b
     replaced: list[tuple[Any, Any, Any]] = []
 
     def replace(module: ModuleType) -> None:
-        if optional and functools.reduce(lambda at, part: getattr(at, part, None), path.split("."), module) is None:
+        if optional and not _has(module, path):
             return
         owner = functools.reduce(getattr, classes, module)
         original = getattr(owner, name)

@@ -5,6 +5,7 @@
 
 #include <utility>
 
+#include "common/auth/access/owner.h"
 #include "common/base/moto_mode.h"
 #include "objstore/api/s3/call/permission.h"
 
@@ -42,9 +43,8 @@ async::Task<Result<bool>> waive_signature(const Call& call) {
 }
 
 Status waive_policy(const Call& call, Error refusal) {
-  const access::Caller& caller = call.request.caller();
   if (refusal.code != Code::kPermissionDenied || !call.request.key().empty() ||
-      caller.kind != access::CallerKind::kRoot || caller.account != call.rules.owner) {
+      !access::is_owner(*call.request.caller().principal, call.rules.owner)) {
     return refusal;
   }
   return moto_mode::waive(std::move(refusal),

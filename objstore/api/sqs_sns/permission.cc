@@ -4,6 +4,7 @@
 #include <fmt/format.h>
 
 #include "common/auth/access/evaluate.h"
+#include "common/auth/access/owner.h"
 #include "common/base/moto_mode.h"
 #include "objstore/api/sqs_sns/queue_encryption.h"
 
@@ -80,7 +81,7 @@ Status check_caller(const access::Principal& who, access::RequestInfo info,
   Error denied(Code::kPermissionDenied,
                fmt::format("User: {} is not authorized to perform: {} on resource: {} ({})",
                            who.arn.empty() ? "anonymous" : who.arn, action, name, decision.reason));
-  if (who.kind != access::CallerKind::kRoot || who.account != arn.account) return denied;
+  if (!access::is_owner(who, arn.account)) return denied;
   return moto_mode::waive(std::move(denied),
                           fmt::format("{}, which the policy of {} denies", action, name));
 }

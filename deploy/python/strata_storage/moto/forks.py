@@ -1,7 +1,7 @@
 """Keeps a forked process from harming its parent.
 
-A child that is forked under a mock is a worker: it uses its parent's server, but never erases it. Any other child, and a
-worker that starts a mock, gets a server of its own."""
+A child that is forked under a mock is a worker: it uses its parent's server, but never erases it. Any other child, and
+a worker that starts a mock, gets a server of its own."""
 
 import contextlib
 import os
