@@ -33,11 +33,21 @@ def _strata_mock_aws() -> Iterator[Server]:
         yield moto.emulator()
 
 
+def _is_moto_suite(item: Any) -> bool:
+    if not item.config.getoption("strata_moto_implied", False):
+        return MOTO in sys.modules
+    # --strata-fault-test has imported it for every suite.
+    moto = sys.modules[MOTO]
+    names = {id(one) for one in (moto, moto.mock_aws, moto.ThreadedMotoServer, sys.modules["moto"])}
+    modules = {getattr(one, "module", None) for one in item.session.items} | item.config.pluginmanager._conftest_plugins
+    return any(id(value) in names for module in modules if module for value in vars(module).values())
+
+
 def _give_server(item: Any) -> None:
     if set(item.fixturenames) & set(SERVER_FIXTURES):
         return
     # Whether this test uses mock_aws is not known before it runs. An outer one serves it in both cases.
-    server = "_strata_mock_aws" if MOTO in sys.modules else "strata"
+    server = "_strata_mock_aws" if _is_moto_suite(item) else "strata"
     # Before the test's own fixtures, so that their clients use it, but after those that outlive the test.
     known = item._fixtureinfo.name2fixturedefs
     wide = [name for name in item.fixturenames if name in known and known[name][-1].scope != "function"]
@@ -45,12 +55,18 @@ def _give_server(item: Any) -> None:
 
 
 def _explore(item: Any, marker: Any) -> None:
+    usual_seconds = 0.0
+
     def run(request: RunRequest) -> RunResult:
-        _runs[item] = Run(item, request)
+        nonlocal usual_seconds
+        _runs[item] = Run(item, request, usual_seconds)
         try:
-            return _runs[item].make()
+            result = _runs[item].make()
         finally:
             del _runs[item]
+        if not request["trial"].get("fault"):
+            usual_seconds = result.get("workload_ms", 0) / 1000
+        return result
 
     options = dict(marker.kwargs)
     if chosen := item.config.getoption("strata_fault", None):
@@ -73,7 +89,7 @@ def _explore(item: Any, marker: Any) -> None:
 
 def pytest_addoption(parser: Any) -> None:
     parser.getgroup("strata").addoption("--strata-fault", metavar="FAULT",
-                                        help=f"in tests marked {MARKER}, try only this kind, name or glob")
+                                        help="in fault tests, try only this kind, name or glob")
 
 
 def pytest_configure(config: Any) -> None:

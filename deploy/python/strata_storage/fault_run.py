@@ -2,9 +2,6 @@
 
 import contextlib
 import os
-import signal
-import threading
-import time
 import traceback
 import unittest
 from collections.abc import Callable, Iterator
@@ -13,71 +10,75 @@ from typing import Any, Optional
 import pytest
 from _pytest.runner import runtestprotocol
 
+from strata_storage import fault_waits
 from strata_storage.control import Control
+from strata_storage.fault_limit import Hung, is_library, now, time_limit
 from strata_storage.fault_search import RunRequest, RunResult, SearchError
 from strata_storage.server import Server
 
 MESSAGE_CHARACTERS_MAX = 2000
 FRAMES_MAX = 6
 CHAINED_ERRORS_MAX = 20
-
-
-class _Hung(BaseException):
-    """Not an Exception, so that a retry loop does not catch it."""
-
-
-@contextlib.contextmanager
-def _time_limit(seconds: float, extra_seconds: Callable[[], float]) -> Iterator[None]:
-    """There is none if somebody else uses the alarm signal. `extra_seconds` is asked whenever the time is up."""
-    is_main = threading.current_thread() is threading.main_thread()
-    if not is_main or signal.getsignal(signal.SIGALRM) != signal.SIG_DFL:
-        yield
-        return
-    began = time.monotonic()
-
-    def expire(*_: object) -> None:
-        limit = seconds + extra_seconds()
-        left = began + limit - time.monotonic()
-        if left <= 0:
-            raise _Hung(f"still running after {limit:g} s")
-        signal.setitimer(signal.ITIMER_REAL, left)
-
-    signal.signal(signal.SIGALRM, expire)
-    signal.setitimer(signal.ITIMER_REAL, seconds)
-    try:
-        yield
-    finally:
-        signal.setitimer(signal.ITIMER_REAL, 0)
-        signal.signal(signal.SIGALRM, signal.SIG_DFL)
+STALL_SECONDS = 0.5
 
 
 def _describe(error: BaseException) -> str:
     """The frames of the user's own code, and the message."""
-    libraries = (os.path.dirname(os.__file__), os.path.dirname(__file__), "<")
-    frames = [frame for frame in traceback.extract_tb(error.__traceback__)
-              if "-packages" + os.sep not in frame.filename and not frame.filename.startswith(libraries)]
+    frames = [frame for frame in traceback.extract_tb(error.__traceback__) if not is_library(frame.filename)]
     lines = [f"{os.path.relpath(frame.filename)}:{frame.lineno}: {frame.line}" for frame in frames[-FRAMES_MAX:]]
     text = "\n".join([*lines, f"{type(error).__name__}: {error}"[:MESSAGE_CHARACTERS_MAX]])
     return text.encode(errors="replace").decode()
 
 
-def _says_missing(error: BaseException) -> bool:
-    """Knows the errors of AWS's, Google's and Azure's libraries, and of those that act as filesystems."""
+def status_of(error: BaseException) -> Optional[int]:
+    """The HTTP status in an error of AWS's, Google's or Azure's libraries."""
     response = getattr(error, "response", None)
     statuses = (response.get("ResponseMetadata", {}).get("HTTPStatusCode") if isinstance(response, dict) else None,
                 getattr(response, "status_code", None), getattr(error, "status_code", None),
                 getattr(error, "code", None))
-    return isinstance(error, (LookupError, FileNotFoundError)) or 404 in statuses
+    return next((status for status in statuses if isinstance(status, int)), None)
 
 
-def _only_misses_something(error: Optional[BaseException]) -> bool:
+def chain_of(error: Optional[BaseException]) -> list[BaseException]:
+    """The error, and those that it wraps or that were being handled."""
+    chain: list[BaseException] = []
+    while error is not None and len(chain) < CHAINED_ERRORS_MAX:
+        chain.append(error)
+        error = error.__cause__ or error.__context__
+    return chain
+
+
+def _only_misses_something(error: BaseException) -> bool:
     """No fault gives a 404 or a KeyError: the test has gone on, and lacks what it expects. That does not hold for
     one that is raised while another error is handled."""
-    for _ in range(CHAINED_ERRORS_MAX):
-        if error is None or not _says_missing(error):
-            break
-        error = error.__cause__ or error.__context__
-    return error is None
+    return all(isinstance(one, (LookupError, FileNotFoundError)) or status_of(one) == 404 for one in chain_of(error))
+
+
+@contextlib.contextmanager
+def around_body(item: Any, context: Callable[[], Any]) -> Iterator[None]:
+    """For pytest's call phase, which in a unittest.TestCase includes setUp() and tearDown()."""
+    case = getattr(item, "_testcase", None)
+    if not isinstance(case, unittest.TestCase):
+        with context():
+            yield
+        return
+    call_method = getattr(case, "_callTestMethod")
+
+    def call_within(method: Any) -> None:
+        with context():
+            call_method(method)
+
+    setattr(case, "_callTestMethod", call_within)
+    try:
+        yield
+    finally:
+        delattr(case, "_callTestMethod")
+
+
+def forget_last_run(item: Any) -> None:
+    vars(item).pop("_excinfo", None)  # a unittest.TestCase may have more errors than pytest has phases
+    if vars(item).pop("_instance", None) is not None:  # a method gets a new object for each run
+        item._obj = None
 
 
 class _MutedHooks:
@@ -93,11 +94,12 @@ class _MutedHooks:
 
 
 class Run:
-    """While make() runs, pytest's hooks call the other methods."""
+    """While make() runs, pytest's hooks call the other methods. usual_seconds: the test's time without a fault."""
 
-    def __init__(self, item: Any, request: RunRequest) -> None:
+    def __init__(self, item: Any, request: RunRequest, usual_seconds: float) -> None:
         self._item = item
         self._request = request
+        self._usual_seconds = usual_seconds
         self._result: RunResult = {}
         self._server: Optional[Server] = None
         self._method_returned = False  # of a unittest.TestCase; later errors are its tearDown's
@@ -112,12 +114,11 @@ class Run:
             runtestprotocol(item, log=False, nextitem=item.parent)
         finally:
             del item.session.gethookproxy, item._report_sections[sections:], item.user_properties[properties:]
-            if vars(item).pop("_instance", None) is not None:  # a method gets a new object for each run
-                item._obj = None
+            forget_last_run(item)
             if "trace" not in self._result:
                 self._result.setdefault("error", "the test was not run")
                 with contextlib.suppress(RuntimeError, OSError):
-                    self._call("DELETE", "trial")
+                    self._end_trial()
         return self._result
 
     def begin(self, server: object) -> None:
@@ -131,46 +132,43 @@ class Run:
             raise SearchError("its fixture `strata` is no Emulator")
         return Control(self._server._data).call(method, path, body)
 
-    @contextlib.contextmanager
-    def call_phase(self) -> Iterator[None]:
-        case = getattr(self._item, "_testcase", None)
-        if not isinstance(case, unittest.TestCase):
-            with self._faults():
-                yield
-            return
-        # Here the phase includes setUp() and tearDown().
-        call_method = getattr(case, "_callTestMethod")
+    def _resume(self) -> None:
+        self._call("POST", "trial/pause", {"paused": False})
 
-        def with_faults(method: Any) -> None:
-            with self._faults():
-                call_method(method)
-            self._method_returned = True
+    def _end_trial(self) -> Any:
+        return self._call("DELETE", "trial")
 
-        setattr(case, "_callTestMethod", with_faults)
-        yield
+    def _failed_in_no_faults(self, error: BaseException) -> bool:
+        return error is getattr(self._server, "_failed_check", None)
+
+    def call_phase(self) -> "contextlib.AbstractContextManager[None]":
+        return around_body(self._item, self._faults)
 
     @contextlib.contextmanager
     def _faults(self) -> Iterator[None]:
-        self._call("POST", "trial/pause", {"paused": False})
-        began = time.monotonic()
+        self._resume()
+        began = now()
         try:
-            with _time_limit(self._request["timeout_ms"] / 1000,
-                             lambda: self._call("POST", "trial/overtime")["total_ms"] / 1000):
+            with contextlib.ExitStack() as stack:
+                if self._request["trial"].get("fault") in fault_waits.STALLS:
+                    stack.enter_context(fault_waits.short_timeouts(STALL_SECONDS + 2 * self._usual_seconds))
+                stack.enter_context(time_limit(self._request["timeout_ms"] / 1000))
                 yield
+            self._method_returned = isinstance(getattr(self._item, "_testcase", None), unittest.TestCase)
         finally:
-            self._result["workload_ms"] = round((time.monotonic() - began) * 1000)
-            self._result["trace"] = self._call("DELETE", "trial")
+            self._result["workload_ms"] = round((now() - began) * 1000)
+            self._result["trace"] = self._end_trial()
 
     def note(self, phase: str, error: BaseException) -> None:
         end = {"failure": f"raised {type(error).__name__}", "output": _describe(error)}
         # After a test has given up, its clean-up may well miss something.
         gave_up = "workload" in self._result
         is_check = (isinstance(error, (AssertionError, pytest.fail.Exception))
-                    or error is getattr(self._server, "_failed_check", None)
+                    or self._failed_in_no_faults(error)
                     or (not gave_up and _only_misses_something(error)))
         if phase == "setup":
             self._result["error"] = f"the test's set-up {end['failure']}\n{end['output']}"
-        elif isinstance(error, _Hung):
+        elif isinstance(error, Hung):
             self._result["workload"] = {**end, "failure": "did not end", "timed_out": True}
         elif is_check or self._method_returned or (phase == "teardown" and not gave_up):
             self._result.setdefault("checker", {**end, "failure": "failed"})

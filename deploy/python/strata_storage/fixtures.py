@@ -38,6 +38,7 @@ _numbers = itertools.count(1)
 def pytest_addoption(pluginmanager: "pytest.PytestPluginManager") -> None:  # pytest 6 lacks the name
     # Plugins of their own, so that their options are added once even if a conftest.py imports all of this module.
     pluginmanager.import_plugin("strata_storage.moto_option")
+    pluginmanager.import_plugin("strata_storage.fault_option")
     pluginmanager.import_plugin("strata_storage.fault_marker")
     pluginmanager.import_plugin("strata_storage.ignored_summary")
     pluginmanager.import_plugin("strata_storage.would_fail_summary")

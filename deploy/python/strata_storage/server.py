@@ -19,6 +19,8 @@ OPTIONS = {"--s3": "127.0.0.1:0", "--admin": "127.0.0.1:0", "--nbd": "127.0.0.1:
 FREE_PORTS = dict.fromkeys(("STRATA_GCS", "STRATA_AZURE", "STRATA_GCE"), "127.0.0.1:0")
 # The servers that this process has started and not yet stopped.
 running: list["Server"] = []
+# Called with each of them once it runs.
+after_start: list[Callable[["Server"], None]] = []
 # Called with each of them before it stops.
 before_stop: list[Callable[["Server"], None]] = []
 
@@ -57,6 +59,8 @@ class Server:
             self.nbd_address = self.listeners.get("nbd", "")
             running.append(self)
             stack.callback(running.remove, self)
+            for callback in after_start:
+                callback(self)
             self._cleanup = stack.pop_all()
         return self
 

@@ -1,0 +1,108 @@
+"""pytest --strata-fault-test finds one bug through each way of writing a test."""
+
+import unittest
+
+from fault_suite_rig import SuiteCase
+from python_package import ROOT
+
+MOTO = ROOT / "build/moto"
+# If an earlier run's object stayed, it would hide the bug.
+HELPERS = """
+from moto import mock_aws
+from moto.server import ThreadedMotoServer
+
+def client(**options):
+    s3 = boto3.client("s3", aws_access_key_id="test", aws_secret_access_key="test", **options)
+    s3.create_bucket(Bucket="shop")
+    return s3
+
+def check(s3):
+    shop.save(s3, "b")
+    s3.head_object(Bucket="shop", Key="b")
+"""
+NARROW = """
+@mock_aws
+def test_decorated():
+    check(client())
+
+def test_never_stopped_after_a_failure():
+    mock = mock_aws()
+    mock.start()
+    check(client())
+    mock.stop()
+
+@mock_aws
+class Case(unittest.TestCase):
+    def setUp(self):
+        self.s3 = client()
+
+    def test_method(self):
+        with self.subTest():
+            check(self.s3)
+
+class Async(unittest.IsolatedAsyncioTestCase):
+    @mock_aws
+    async def test_in_a_thread(self):
+        await asyncio.to_thread(check, client())
+
+def test_own_server(strata_temporary):
+    s3 = strata_temporary.s3()
+    s3.create_bucket(Bucket="shop")
+    check(s3)
+"""
+WIDE = """
+@pytest.fixture(scope="{}")
+def wide():
+    with mock_aws():
+        yield client()
+
+def test_it(wide):
+    check(wide)
+"""
+SERVER = """
+@pytest.fixture(scope="module")
+def url():
+    server = ThreadedMotoServer("127.0.0.1", 0)
+    server.start()
+    yield "http://%s:%d" % server.get_host_and_port()
+    server.stop()
+
+def test_it(url):
+    check(client(endpoint_url=url))
+"""
+
+
+class Styles(SuiteCase):
+    def test_mocks_servers_and_scopes(self):
+        for number, tests in enumerate((NARROW, WIDE.format("module"), SERVER, WIDE.format("session"))):
+            self.write(f"test_{number}.py", HELPERS + tests)
+        self.assertEqual(self.explore("--strata-fault=outage", status=1), {"error * shop.save": 8}, self.output)
+
+    @unittest.skipUnless(MOTO.is_dir(), "moto is not installed")
+    def test_workers_give_one_list(self):
+        self.write("test_it.py", HELPERS + NARROW)
+        found = self.explore("--strata-fault=outage", "-p", "xdist", "-n2", status=1, packages=[MOTO])
+        self.assertEqual(found, {"error * shop.save": 5}, self.output)
+
+    def test_code_in_the_tests_file_in_a_subprocess_and_on_another_cloud(self):
+        self.write("test_it.py", """
+import subprocess
+
+def first_page(container):
+    return list(next(container.list_blobs().by_page()))
+
+def test_azure(strata):
+    container = strata.azure().create_container("shop")
+    container.upload_blob("a", b"1")
+    assert first_page(container)
+
+def test_curl(s3):
+    url = s3.generate_presigned_url("list_objects_v2", {"Bucket": "shop"})
+    assert b"<Key>" in subprocess.check_output(["curl", "-s", url])
+""")
+        self.assertEqual(self.explore("--strata-fault=empty-page", status=1), {
+            "paging ListBlobs test_it.first_page": 1, "paging ListObjectsV2 test_it.py::test_curl": 1}, self.output)
+
+
+if __name__ == "__main__":
+    unittest.main(verbosity=2)
