@@ -1,4 +1,4 @@
-"""pytest --strata-fault-test: what is a finding, the file of accepted ones, and the budget."""
+"""pytest --strata-fault-test: what is a finding, and the file of accepted ones."""
 
 import re
 import shlex
@@ -72,6 +72,52 @@ def test_counts(strata, s3):
         self.assertEqual(self.explore(status=0), {})
         self.assertRegex(self.output, r"faults in 6 tests")
 
+    def test_what_any_retry_may_do_is_no_finding(self):
+        self.write("test_it.py", """
+def store(s3, *bodies):
+    for body in bodies:
+        s3.put_object(Bucket="shop", Key="a", Body=body)
+
+def send(sqs, url):
+    sqs.send_message(QueueUrl=url, MessageBody="1")
+
+def test_ordered_by_the_test(s3):
+    store(s3, "old")
+    store(s3, "new")
+    assert s3.get_object(Bucket="shop", Key="a")["Body"].read() == b"new"
+
+def test_ordered_by_the_code(s3):
+    store(s3, "old", "new")
+    assert s3.get_object(Bucket="shop", Key="a")["Body"].read() == b"new"
+
+def test_sends(strata):
+    sqs = strata.aws("sqs")
+    url = sqs.create_queue(QueueName="jobs")["QueueUrl"]
+    send(sqs, url)
+    assert len(sqs.receive_message(QueueUrl=url, MaxNumberOfMessages=9)["Messages"]) == 1
+""")
+        self.assertEqual(self.explore("--strata-fault=late-write,lost-answer", status=1),
+                         {"late-write PutObject test_it.store": 1}, self.output)
+        self.assertIn("::test_ordered_by_the_code --strata", self.output)
+
+    def test_a_bug_that_needs_two_faults_is_found_and_replayed(self):
+        self.write("test_it.py", """
+def read(s3):
+    for _ in range(2):
+        body = s3.get_object(Bucket="shop", Key="b")["Body"]
+        try:
+            return body.read()
+        except Exception:
+            pass
+
+def test_it(s3):
+    s3.put_object(Bucket="shop", Key="b", Body="1234")
+    assert read(s3) == b"1234"
+""")
+        self.assertEqual(self.explore(status=1), {"cut GetObject test_it.read": 1}, self.output)
+        command, = re.findall(r"(?m)^  pytest (.*)", self.output)
+        self.assertEqual(self.explore(*shlex.split(command), status=1), {"cut GetObject test_it.read": 1}, self.output)
+
     def test_the_rest_is_named_and_keeps_its_outcome(self):
         self.write("test_it.py", """
 runs = []
@@ -138,42 +184,6 @@ class Accepted(SuiteCase):
         self.write("strata-faults.txt", "\n<<<<<<< HEAD\n")
         self.explore(status=4)
         self.assertIn("strata-faults.txt:2: expected", self.output)
-
-
-class Budget(SuiteCase):
-    def test_it_ends_a_test_that_catches_everything_and_leaves_a_thread(self):
-        self.write("test_it.py", """
-def test_it(s3):
-    if not shop.names(s3):
-        threading.Thread(target=threading.Event().wait).start()
-        while True:
-            try:
-                time.sleep(600)
-            except BaseException:
-                pass
-""")
-        self.explore("--strata-fault-time=3s", "--strata-fault=empty-page", status=1)
-        self.assertIn("1 test: beyond --strata-fault-time", self.output)
-        self.assertLess(float(re.search(r"\(([\d.]+) s\)", self.output)[1]), 12)
-
-    def test_tests_take_turns_and_what_is_new_comes_first(self):
-        self.write("test_it.py", """
-@pytest.mark.parametrize("name", "abcz")
-def test_it(s3, name):
-    with open("order", "a") as order:
-        order.write(name)
-    for _ in range(3):
-        (shop.put if name == "z" else shop.get)(s3, "a")
-""")
-        self.explore("--strata-fault=reset", status=0)
-        order = (self.folder / "order").read_text().removeprefix("abcz")
-        # A first turn has a run without faults, and one with.
-        self.assertIn("z", order[:4])
-        self.assertEqual(sorted(order[:8]), sorted("abcz" * 2))
-
-    def test_a_back_off_is_skipped(self):
-        self.write("test_it.py", "def test_it(s3): shop.put_patiently(s3, 'b')")
-        self.assertEqual(self.explore("--strata-fault=outage", status=0), {})
 
 
 if __name__ == "__main__":

@@ -1,16 +1,19 @@
 """Ends a run of a test that takes too long, also one that catches every exception."""
 
+import _thread
 import contextlib
 import os
 import signal
 import sys
 import threading
 import time
-from collections.abc import Iterator
+from collections.abc import Callable, Iterator
 from types import FrameType
 from typing import Any, Optional
 
 REPEAT_SECONDS = 0.5
+SIGNAL = signal.SIGRTMAX - 1  # tests and pytest-timeout use SIGALRM
+LIBRARY_PATHS = (os.path.dirname(os.__file__), os.path.dirname(__file__), "<")
 # An exception in the midst of these would leave pytest or a mock half changed.
 UNINTERRUPTED = ("_pytest.", "pluggy.", "strata_storage.", "contextlib")
 
@@ -25,7 +28,7 @@ def now() -> float:
 
 
 def is_library(path: str) -> bool:
-    return "-packages" + os.sep in path or path.startswith((os.path.dirname(os.__file__), os.path.dirname(__file__), "<"))
+    return "-packages" + os.sep in path or path.startswith(LIBRARY_PATHS)
 
 
 def _raise_at_next_line(frame: Optional[FrameType], error: Hung) -> None:
@@ -43,29 +46,56 @@ def _raise_at_next_line(frame: Optional[FrameType], error: Hung) -> None:
 
 
 @contextlib.contextmanager
-def time_limit(seconds: float) -> Iterator[list[Hung]]:
-    """Raises Hung in the block until it ends, and gives the list of those raised. There is no limit if somebody else
-    has set an alarm."""
+def _signalled(seconds: float, extra_seconds: Callable[[], float]) -> Iterator[None]:
+    """Its thread is not one of `threading`, since tests count and join those."""
+    target, end = threading.get_ident(), now() + seconds
+    done, stopped = _thread.allocate_lock(), _thread.allocate_lock()
+
+    def watch() -> None:
+        wait = max(seconds, 0)
+        while not done.acquire(timeout=wait):
+            wait = 0
+            with contextlib.suppress(Exception):  # the test may have stopped the server
+                wait = end + extra_seconds() - now()
+            if wait <= 0:
+                signal.pthread_kill(target, SIGNAL)
+                wait = REPEAT_SECONDS
+        stopped.release()
+
+    done.acquire()
+    stopped.acquire()
+    _thread.start_new_thread(watch, ())
+    try:
+        yield
+    finally:
+        done.release()
+        stopped.acquire()
+
+
+@contextlib.contextmanager
+def time_limit(seconds: float, extra_seconds: Callable[[], float] = lambda: 0) -> Iterator[list[Hung]]:
+    """Raises Hung in the block until it ends, and gives the list of those raised. `extra_seconds` is asked whenever
+    the time is up. Only the main thread can be limited."""
     raised: list[Hung] = []
-    if threading.current_thread() is not threading.main_thread() or signal.getitimer(signal.ITIMER_REAL)[0]:
+    if threading.current_thread() is not threading.main_thread():
         yield raised
         return
+    began = now()
 
     def expire(_number: int, frame: Optional[FrameType]) -> None:
         if frame is not None and frame.f_globals.get("__name__", "").startswith(UNINTERRUPTED):
-            if frame.f_code.co_name != "_sleep":  # fault_waits' stand-in for time.sleep()
+            if frame.f_code.co_name != "_sleep":  # the stand-in for time.sleep() in fault_suite/waits.py
                 return
-        raised.append(Hung(f"still running after {seconds:.3g} s"))
+        raised.append(Hung(f"still running after {now() - began:.3g} s"))
         if len(raised) > 1:
             _raise_at_next_line(frame, raised[-1])
         raise raised[-1]
 
-    tracer, handler = sys.gettrace(), signal.signal(signal.SIGALRM, expire)
-    signal.setitimer(signal.ITIMER_REAL, max(seconds, 0.001), REPEAT_SECONDS)
+    tracer, handler = sys.gettrace(), signal.signal(SIGNAL, expire)
     try:
-        yield raised
+        with _signalled(seconds, extra_seconds):
+            yield raised
     finally:
-        signal.setitimer(signal.ITIMER_REAL, 0)
-        signal.signal(signal.SIGALRM, handler or signal.SIG_DFL)
+        signal.signal(SIGNAL, handler or signal.SIG_DFL)
         if len(raised) > 1:
             sys.settrace(tracer)

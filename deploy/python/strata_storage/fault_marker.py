@@ -55,18 +55,12 @@ def _give_server(item: Any) -> None:
 
 
 def _explore(item: Any, marker: Any) -> None:
-    usual_seconds = 0.0
-
     def run(request: RunRequest) -> RunResult:
-        nonlocal usual_seconds
-        _runs[item] = Run(item, request, usual_seconds)
+        _runs[item] = Run(item, request)
         try:
-            result = _runs[item].make()
+            return _runs[item].make()
         finally:
             del _runs[item]
-        if not request["trial"].get("fault"):
-            usual_seconds = result.get("workload_ms", 0) / 1000
-        return result
 
     options = dict(marker.kwargs)
     if chosen := item.config.getoption("strata_fault", None):

@@ -10,7 +10,6 @@ from typing import Any, Optional
 import pytest
 from _pytest.runner import runtestprotocol
 
-from strata_storage import fault_waits
 from strata_storage.control import Control
 from strata_storage.fault_limit import Hung, is_library, now, time_limit
 from strata_storage.fault_search import RunRequest, RunResult, SearchError
@@ -19,7 +18,6 @@ from strata_storage.server import Server
 MESSAGE_CHARACTERS_MAX = 2000
 FRAMES_MAX = 6
 CHAINED_ERRORS_MAX = 20
-STALL_SECONDS = 0.5
 
 
 def _describe(error: BaseException) -> str:
@@ -94,12 +92,11 @@ class _MutedHooks:
 
 
 class Run:
-    """While make() runs, pytest's hooks call the other methods. usual_seconds: the test's time without a fault."""
+    """While make() runs, pytest's hooks call the other methods."""
 
-    def __init__(self, item: Any, request: RunRequest, usual_seconds: float) -> None:
+    def __init__(self, item: Any, request: RunRequest) -> None:
         self._item = item
         self._request = request
-        self._usual_seconds = usual_seconds
         self._result: RunResult = {}
         self._server: Optional[Server] = None
         self._method_returned = False  # of a unittest.TestCase; later errors are its tearDown's
@@ -138,6 +135,10 @@ class Run:
     def _end_trial(self) -> Any:
         return self._call("DELETE", "trial")
 
+    def _body_limit(self) -> "contextlib.AbstractContextManager[object]":
+        return time_limit(self._request["timeout_ms"] / 1000,
+                          lambda: self._call("POST", "trial/overtime")["total_ms"] / 1000)
+
     def _failed_in_no_faults(self, error: BaseException) -> bool:
         return error is getattr(self._server, "_failed_check", None)
 
@@ -149,10 +150,7 @@ class Run:
         self._resume()
         began = now()
         try:
-            with contextlib.ExitStack() as stack:
-                if self._request["trial"].get("fault") in fault_waits.STALLS:
-                    stack.enter_context(fault_waits.short_timeouts(STALL_SECONDS + 2 * self._usual_seconds))
-                stack.enter_context(time_limit(self._request["timeout_ms"] / 1000))
+            with self._body_limit():
                 yield
             self._method_returned = isinstance(getattr(self._item, "_testcase", None), unittest.TestCase)
         finally:

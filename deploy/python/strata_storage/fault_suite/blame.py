@@ -10,14 +10,15 @@ import pytest
 
 from strata_storage.fault_run import chain_of, status_of
 from strata_storage.fault_suite.calls import Call
-from strata_storage.fault_suite.findings import family_of
+from strata_storage.fault_suite.findings import FAILING, family_of
 from strata_storage.fault_suite.origin import Frame
 from strata_storage.fault_suite.plan import Fault
 from strata_storage.fault_suite.rerun import Rerun
 
 REPORTED = "the code passed the error on"
 COUNTS = "the test counts requests"
-FAILING = ("error", "cut", "partial", "lost-answer", "late-write")  # families in which the client sees an error
+INHERENT = "any client's retry may repeat a message or a version, delay a message, or undo a later write"
+SENDS = ("SendMessage", "SendMessageBatch", "Publish", "PublishBatch")
 ERROR_STATUS = re.compile(r"\b(?:40[13]|429|50[0234])\b")
 EXIT_STATUS = re.compile(r"returncode|exit_?code|exit_status")
 Signature = tuple[type, Optional[int]]
@@ -77,8 +78,31 @@ class Blame:
         last = next((call for call in reversed(self._run.recorder.calls) if call.in_body), self._hit)
         return not self._run.is_own(last) and last.callers[-1:] == self._hit.callers[-1:] and not self._run.body_passed
 
+    def _is_inherent(self) -> bool:
+        """Whether a request that was done twice has had the effect that the cloud documents."""
+        fault, calls = self._fault, self._run.recorder.calls
+        family = family_of(fault.kinds[0])
+        if family not in ("lost-answer", "late-write") or "condition" in fault.line:
+            return False
+        if fault.operation == "ReceiveMessage":
+            return True
+        tested = [call for call in calls if not self._run.is_own(call)]
+        if fault.operation in SENDS:
+            return ".fifo" not in fault.line.get("resource", "") and all(
+                call.operation != "ReceiveMessage" for call in tested)
+        if any(call.operation == "ListObjectVersions" for call in calls):
+            return True
+        if family != "late-write" or self._hit is None:
+            return False
+        # The code can order only the writes that one line of the test asks for.
+        keys = [call.target for call in tested if call.callers[-1:] == self._hit.callers[-1:]
+                and call.operation == self._hit.operation]
+        return len(keys) == len(set(keys))
+
     def excuse(self, text: str) -> Optional[str]:
         """For a failed check. text: its source and message."""
+        if self._is_inherent():
+            return INHERENT
         error = self._run.error
         if not isinstance(error, (AssertionError, LookupError, pytest.fail.Exception)):
             return None

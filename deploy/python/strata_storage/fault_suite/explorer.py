@@ -6,7 +6,7 @@ from typing import NamedTuple, Optional
 from strata_storage.fault_limit import now
 from strata_storage.fault_search import SearchError
 from strata_storage.fault_suite.plan import Fault
-from strata_storage.fault_suite.subject import OutOfTime, Shared, Subject, Unexplorable
+from strata_storage.fault_suite.subject import OutOfTime, Shared, Subject, Unexplorable, Wait
 from strata_storage.fault_suite.survey import Candidate
 
 # A test with something new to the suite gets this many turns for each turn of one without.
@@ -21,7 +21,7 @@ NO_TIME = "beyond --strata-fault-time"
 class Rank(NamedTuple):
     """The lowest goes first."""
 
-    is_slow: bool
+    wait: Wait
     share: float
     seconds_per_route: float  # of those that are new
     number: int
@@ -32,24 +32,25 @@ class Explorer:
         self._shared = shared
         self._subjects = [Subject(candidate, shared) for candidate in candidates]
         self._used = [1.0] * len(candidates)  # one for each turn, and one for each second
-        self._seen: set[object] = set()  # routes and topics
+        self._seen: set[tuple[object, ...]] = set()  # routes and topics
 
     def _is_new(self, subject: Subject, fault: Fault) -> bool:
-        return fault.kind not in MINOR and subject.topic(fault) not in self._seen
+        return MINOR.isdisjoint(fault.kinds) and subject.topic(fault) not in self._seen
 
     def _next_fault(self, subject: Subject) -> Optional[Fault]:
         def order(fault: Fault) -> tuple[int, ...]:
             topic = subject.topic(fault)
-            return (subject.is_slow(fault), not self._is_new(subject, fault), subject.turns[topic],
+            return (subject.wait_of(fault), not self._is_new(subject, fault), subject.turns[topic],
                     fault.kind in MINOR and topic in self._seen, subject.turns[fault.kind])
 
-        return min(subject.plan.pending if subject.plan else [], key=order, default=None)
+        faults = subject.affordable()
+        return min(faults, key=order) if faults else None
 
     def _rank(self, number: int) -> Rank:
         subject = self._subjects[number]
         fault, routes = self._next_fault(subject), subject.candidate.routes
         is_new = self._is_new(subject, fault) if fault else not routes or not routes <= self._seen
-        return Rank(fault is not None and subject.is_slow(fault), self._used[number] * (1 if is_new else NEW_WEIGHT),
+        return Rank(subject.wait_of(fault) if fault else Wait.NONE, self._used[number] * (1 if is_new else NEW_WEIGHT),
                     subject.seconds / (0.1 + len(routes - self._seen)), number)
 
     def _take_turn(self, subject: Subject) -> bool:
@@ -65,7 +66,7 @@ class Explorer:
         self._seen.add(subject.topic(fault))
         subject.turns.update((subject.topic(fault), fault.kind))
         subject.attempt(fault)
-        if subject.plan.unplayed >= (1 if all(map(subject.is_slow, subject.plan.pending)) else UNPLAYED_MAX):
+        if subject.plan.unplayed >= (1 if all(map(subject.wait_of, subject.plan.pending)) else UNPLAYED_MAX):
             subject.plan.play()
         return bool(subject.plan.pending)
 
@@ -103,6 +104,6 @@ class Explorer:
             return
         results.not_tried.update(plan.not_tried)
         results.not_tried.update("the request was missing or different in that run" for _ in subject.missed)
-        results.not_tried.update(NO_TIME + ", with long waits" * subject.is_slow(fault) for fault in plan.pending)
+        results.not_tried.update(NO_TIME + ", with waits" * bool(subject.wait_of(fault)) for fault in plan.pending)
         results.stale += [cause for cause, test in self._shared.accepted.items()
                           if test == subject.name and subject.has_ruled_out(cause)]

@@ -13,6 +13,10 @@ FAMILIES = {
     "paging": ("empty-page", "short-page"),
     "cut": ("cut", "stall-in-body"),
 }
+FAILING = ("error", "cut", "partial", "lost-answer", "late-write")  # the families in which a request fails
+STALLS = ("stall", "stall-in-body")
+REPEATED = ("outage", "burst", "burst-after-body")  # the kinds that last for the client's whole back-off
+DELIVERIES = ("duplicate", "reorder")
 ANY_OPERATION = "*"
 
 

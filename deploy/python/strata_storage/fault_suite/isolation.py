@@ -108,8 +108,9 @@ class Isolation:
                 with contextlib.suppress(Exception, pytest.fail.Exception, pytest.skip.Exception, Hung):
                     state.teardown_exact(kept)
         if kept is None:
-            while len(mock._undo) > self._lasting_mocks:
-                mock.MockAWS().stop(remove_data=False)
+            for _ in mock._undo[self._lasting_mocks:]:
+                with contextlib.suppress(Exception):
+                    mock.MockAWS().stop(remove_data=False)
             if self._may_erase:
                 backends.reset()
         self._erased_in.clear()

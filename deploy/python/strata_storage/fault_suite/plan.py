@@ -8,18 +8,25 @@ import fnmatch
 import json
 from typing import Any, Optional
 
-from strata_storage.fault_search import RunRequest, RunResult, search
+from strata_storage.fault_search import RunRequest, RunResult, SearchError, search
+
+# "*" adds the stalls. An outage with a set length ends after 50 tries, which come at once without a back-off.
+OPTIONS: dict[str, Any] = {"only": "*", "skip": "corrupt,conflict", "outage": "130s", "keep_going": True}
+REASONS = {"skipped": "wrong bits, which TLS makes rare, and conflicts, which need another writer"}
 
 
 @dataclasses.dataclass
 class Fault:
+    """One fault, or a pair: then `kind` is that of the second, and the rest is about the first."""
+
     request: RunRequest
     line: dict[str, Any]  # its request in the run without faults
 
     def __post_init__(self) -> None:
         trial = self.request["trial"]
         self.id = id_of(self.request)
-        self.kind: str = trial["fault"]
+        self.kinds: tuple[str, ...] = (trial["fault"], *([trial["then"]["kind"]] if trial.get("then") else []))
+        self.kind = self.kinds[-1]
         self.operation: str = trial["point"]["operation"].replace(" ", "")
 
 
@@ -28,14 +35,14 @@ def id_of(request: RunRequest) -> str:
 
 
 class Plan:
-    """baselines: two results without a fault. options, again: as for search()."""
+    """baselines: two results without a fault. only, again: as for search()."""
 
-    def __init__(self, baselines: list[RunResult], options: dict[str, Any], again: str) -> None:
+    def __init__(self, baselines: list[RunResult], only: Optional[str], again: str) -> None:
         self.pending: list[Fault] = []
         self.not_tried: dict[str, int] = {}  # what the search itself leaves out, by reason
         self.unplayed = 0  # results that the search has not seen; they may lead to further faults
         self._baselines = baselines
-        self._options = {**options, "keep_going": True}
+        self._options = {**OPTIONS, "only": only, "skip": None} if only else OPTIONS
         self._again = again
         self._results: dict[str, RunResult] = {}
         self._faults: dict[str, Fault] = {}
@@ -65,8 +72,15 @@ class Plan:
             # The report gives a failure's mark back. A search that reaches no fault would give no report.
             return {**self._results.get(key, {"trace": {"fired": len(pending) == 1}}), "last_mark": key}
 
-        report = search(self._options, self._again, run)
-        self.pending, self.not_tried, self.unplayed = list(pending.values()), report["not_tried"], 0
+        try:
+            report = search(self._options, self._again, run)
+        except SearchError:
+            # A pair that is asked for by name is unknown until its first fault has run.
+            if not pending:
+                raise
+            report = {"not_tried": {}, "failures": []}
+        self.pending, self.unplayed = list(pending.values()), 0
+        self.not_tried = {REASONS.get(reason, reason): count for reason, count in report["not_tried"].items()}
         return report
 
     def record(self, fault: Fault, result: RunResult) -> Optional[dict[str, Any]]:

@@ -18,7 +18,7 @@ from strata_storage.fault_suite.isolation import Isolation
 from strata_storage.fault_suite.subject import Shared
 from strata_storage.fault_suite.summary import counted, findings_text, limits_text
 from strata_storage.fault_suite.survey import MARKED, Candidate, Survey
-from strata_storage.fault_waits import shared_models
+from strata_storage.fault_suite.waits import shared_models
 
 OF_WORKER = "strata_fault_test"  # the key under which a worker hands its results over
 

@@ -7,22 +7,25 @@ from typing import Any, Optional
 
 import pytest
 
-from strata_storage import fault_waits
 from strata_storage.fault_limit import Hung, now, time_limit
 from strata_storage.fault_run import Run, status_of
 from strata_storage.fault_search import RunRequest, RunResult
-from strata_storage.fault_suite import calls
+from strata_storage.fault_suite import calls, waits
+from strata_storage.fault_suite.findings import STALLS
 from strata_storage.fault_suite.isolation import CLEANUP_SECONDS
 from strata_storage.fault_suite.origin import Role
 from strata_storage.fault_suite.trials import Trials
 from strata_storage.patches import wrapped
 
+# In a stall, a client's time-out is cut to this and twice the test's usual time.
+STALL_SECONDS = 0.3
+
 
 class Rerun(Run):
-    """tested: the role of the code under test. deadline: of the whole budget, by now()."""
+    """tested: the role of the code under test. deadline: by now(); no back-off extends it."""
 
     def __init__(self, item: Any, request: RunRequest, usual_seconds: float, tested: Role, deadline: float) -> None:
-        super().__init__(item, request, usual_seconds)
+        super().__init__(item, request)
         self.recorder = calls.Recorder(item, self._around_call)
         self.error: Optional[BaseException] = None  # the first that the test raised
         self.expected: list[BaseException] = []  # those that pytest.raises or assertRaises caught
@@ -30,6 +33,7 @@ class Rerun(Run):
         self.body_passed = False
         self.tested = tested
         self._deadline = deadline
+        self._usual_seconds = usual_seconds
         self._trials = Trials(request["trial"])
 
     def make(self) -> RunResult:
@@ -41,11 +45,12 @@ class Rerun(Run):
             warnings.simplefilter("default")
             stack.enter_context(self._trials)
             stack.enter_context(self.recorder.active())
-            stack.enter_context(fault_waits.no_backoff(self._is_backoff))
+            stack.enter_context(waits.no_backoff(self._is_backoff))
             stack.enter_context(wrapped("_pytest._code.code", "ExceptionInfo.fill_unfilled", self._raises))
             stack.enter_context(wrapped("unittest.case", "_AssertRaisesContext.__exit__", self._assert_raises))
             stack.enter_context(wrapped("strata_storage.control", "Control.call", self._control_call))
-            return super().make()
+            result = super().make()
+        return result
 
     def is_own(self, call: calls.Call) -> bool:
         return not call.in_body or Role.CARRIER < call.role < self.tested
@@ -82,12 +87,20 @@ class Rerun(Run):
         self.recorder.in_body = False
         return self._trials.end()
 
+    def _body_limit(self) -> "contextlib.AbstractContextManager[object]":
+        """The time is limited for the whole phase, which includes setUp()."""
+        if self._request["trial"].get("fault") not in STALLS:
+            return contextlib.nullcontext()
+        return waits.short_timeouts(STALL_SECONDS + 2 * self._usual_seconds)
+
     def _failed_in_no_faults(self, error: BaseException) -> bool:
         return any(error is getattr(one, "_failed_check", None) for one in self._trials.servers)
 
     @contextlib.contextmanager
     def _limited(self, deadline: float) -> Iterator[None]:
-        with time_limit(min(self._request["timeout_ms"] / 1000, deadline - now())) as raised:
+        left = deadline - now()
+        seconds = min(self._request["timeout_ms"] / 1000, left)
+        with time_limit(seconds, lambda: min(self._trials.overtime_seconds(), left - seconds)) as raised:
             yield
         if raised:
             self.note("call", raised[0])
@@ -104,7 +117,7 @@ class Rerun(Run):
 
     @pytest.hookimpl(hookwrapper=True, trylast=True)
     def pytest_runtest_teardown(self) -> Iterator[None]:
-        with self._limited(self._deadline + CLEANUP_SECONDS):
+        with self._limited(max(self._deadline, now()) + CLEANUP_SECONDS):
             yield
 
     @pytest.hookimpl(hookwrapper=True, trylast=True)

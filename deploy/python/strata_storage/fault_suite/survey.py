@@ -17,7 +17,8 @@ from strata_storage.fault_suite.trials import Trace, Trials
 
 ONLY_OWN = f"only the test itself sends requests (the marker {MARKER} explores those)"
 MARKED = "they have the marker, and so a search of their own"
-ELSEWHERE = "their requests go to moto, a stub, or another process's server"
+RAN_ON_MOTO = ("strata_moto_need", "strata_moto_failure")  # properties of reports
+ELSEWHERE = "their requests go to a stub, or to a server that another process has started"
 
 
 @dataclasses.dataclass
@@ -35,12 +36,22 @@ class Survey:
     def __init__(self, unexplored: dict[str, str]) -> None:
         self.candidates: list[Candidate] = []
         self._unexplored = unexplored
+        self._item: Any = None
         self._recorder: Optional[Recorder] = None
         self._reports: list[Any] = []
         self._seconds: list[float] = []  # of each time that the test was called
 
-    @pytest.hookimpl(hookwrapper=True)
+    @pytest.hookimpl(hookwrapper=True, tryfirst=True)
     def pytest_runtest_protocol(self, item: Any) -> Iterator[None]:
+        """First, since the fallback to moto calls this hook again from within it."""
+        if self._item is not None:
+            yield
+            return
+        self._item = item
+        yield from self._watch(item)
+        self._item = None
+
+    def _watch(self, item: Any) -> Iterator[None]:
         if item.get_closest_marker(MARKER) is not None:
             self._unexplored[item.nodeid] = MARKED
             yield
@@ -66,7 +77,7 @@ class Survey:
     @pytest.hookimpl(hookwrapper=True, trylast=True)
     def pytest_runtest_call(self, item: Any) -> Iterator[None]:
         with contextlib.ExitStack() as stack:
-            if (recorder := self._recorder) is not None:
+            if (recorder := self._recorder) is not None and item is self._item:
                 stack.enter_context(around_body(item, functools.partial(self._in_body, recorder)))
             yield
 
@@ -76,14 +87,17 @@ class Survey:
     def _why_not(self, item: Any, trace: Trace) -> Optional[str]:
         if any(report.failed or hasattr(report, "wasxfail") for report in self._reports):
             return "they fail, or are expected to, without a fault"
+        if any(name in RAN_ON_MOTO for report in self._reports for name, _ in report.user_properties):
+            return "they ran on moto"
         if not trace["requests"]:
             return ELSEWHERE
         if len(self._seconds) > 1:
-            return "they passed only when run again, or on moto"
+            return "they passed only when run again"
         return None if isinstance(item, pytest.Function) else "they are no functions"
 
     def _classify(self, item: Any, recorder: Recorder, trace: Trace) -> None:
-        if any(report.skipped and not hasattr(report, "wasxfail") for report in self._reports):
+        skipped = [report for report in self._reports if report.skipped and not hasattr(report, "wasxfail")]
+        if skipped and not any(report.passed and report.when == "call" for report in self._reports):  # or a subtest
             self._unexplored[item.nodeid] = "they are skipped"
             return
         if not trace["requests"] and all(call.service not in STORAGE_SERVICES for call in recorder.calls):

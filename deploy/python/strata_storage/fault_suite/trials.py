@@ -75,6 +75,11 @@ class Trials:
                 if self._pauses == 0:
                     self._update()
 
+    def overtime_seconds(self) -> float:
+        """What back-offs and stalls have cost the test."""
+        replies = (ask(one, "POST", "trial/overtime") for one in self.servers)
+        return float(max((reply["total_ms"] / 1000 for reply in replies if reply), default=0))
+
     def end(self) -> Trace:
         """The trace of the server where the fault fired, or else of the busiest."""
         self._resumed = False

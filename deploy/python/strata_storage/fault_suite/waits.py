@@ -12,8 +12,6 @@ from strata_storage.patches import wrapped
 
 # Modules that sleep only between retries, and that count their tries rather than the time.
 RETRYING = ("botocore.endpoint", "aiobotocore.endpoint", "urllib3.util.retry", "azure.core.pipeline.transport")
-STALLS = ("stall", "stall-in-body")
-REPEATED = ("outage", "burst", "burst-after-body")  # the faults that hit retries too
 
 
 def _is_sdk_backoff() -> bool:
