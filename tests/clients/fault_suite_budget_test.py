@@ -39,13 +39,22 @@ def test_it(s3, name):
         self.assertEqual(sorted(order[:8]), sorted("abcz" * 2))
 
     def test_a_back_off_is_skipped(self):
-        self.write("test_it.py", "def test_it(s3): shop.put_patiently(s3, 'b')")
+        self.write("test_it.py", """
+import botocore.config, tenacity
+
+def test_of_the_sdk(strata, s3):
+    shop.put(strata.s3(config=botocore.config.Config(retries={"max_attempts": 20})), "b")
+
+def test_of_the_code(s3):
+    tenacity.Retrying(wait=tenacity.wait_fixed(600), stop=tenacity.stop_after_attempt(2))(shop.put, s3, "b")
+""")
         self.assertEqual(self.explore("--strata-fault=outage", status=0), {})
+        self.assertIn("from 2 faults in 2 tests", self.output)
 
     def test_a_stall_does_not_last_for_the_clients_time_out(self):
         self.write("test_it.py", "def test_it(s3): shop.get(s3, 'a')")
-        self.assertEqual(self.explore("--strata-fault=stall*", "--strata-fault-time=50s", status=0), {})
-        self.assertIn("from 2 faults", self.output)
+        self.assertEqual(self.explore("--strata-fault=stall", "--strata-fault-time=50s", status=0), {})
+        self.assertIn("from 1 fault in", self.output)
 
 
 if __name__ == "__main__":

@@ -23,7 +23,6 @@ def s3(strata):
     return client
 """
 SHOP = """
-import time
 from botocore.exceptions import ClientError
 
 def put(s3, key):
@@ -38,10 +37,6 @@ def try_put(s3, key):
     except ClientError:
         return False
     return True
-
-def put_patiently(s3, key):
-    while not try_put(s3, key):
-        time.sleep(600)
 
 def handle(s3, key):
     try:
@@ -75,7 +70,7 @@ def credit(s3, key):
             if error.response["Error"]["Code"] != "PreconditionFailed":
                 raise
 """
-HEAD = "import asyncio, boto3, os, pytest, shop, threading, time, unittest, uuid\n"
+HEAD = "import asyncio, boto3, os, pytest, shop, threading, unittest, uuid\n"
 
 
 class SuiteCase(unittest.TestCase):

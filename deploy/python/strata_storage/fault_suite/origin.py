@@ -31,6 +31,16 @@ class Role(enum.IntEnum):
     PROJECT = 4
 
 
+def caller_of_hook(*passed: str) -> FrameType:
+    """The innermost frame outside the hooks, and outside these further modules of the package."""
+    own = tuple("strata_storage." + name for name in ("patches", "fault_suite.", *passed))
+    return next(frame for frame, _ in traceback.walk_stack(sys._getframe()) if not module_of(frame).startswith(own))
+
+
+def module_of(frame: FrameType) -> str:
+    return str(frame.f_globals.get("__name__"))
+
+
 @functools.cache
 def _definitions(path: str) -> list[Any]:
     """The classes and functions of a file, outer ones first."""
@@ -77,7 +87,7 @@ class Roles:
         return Role.LIBRARY if is_library(path) else Role.PROJECT
 
     def frame(self, frame: FrameType, line: Optional[int]) -> Frame:
-        code, module = frame.f_code, str(frame.f_globals.get("__name__"))
+        code, module = frame.f_code, module_of(frame)
         if code.co_filename not in self._of_file:
             self._of_file[code.co_filename] = self._role_of_file(code.co_filename, module)
         role = self._of_file[code.co_filename]

@@ -13,7 +13,7 @@ from strata_storage.fault_search import RunRequest, RunResult
 from strata_storage.fault_suite import calls, waits
 from strata_storage.fault_suite.findings import STALLS
 from strata_storage.fault_suite.isolation import CLEANUP_SECONDS
-from strata_storage.fault_suite.origin import Role
+from strata_storage.fault_suite.origin import Role, caller_of_hook, module_of
 from strata_storage.fault_suite.trials import Trials
 from strata_storage.patches import wrapped
 
@@ -63,8 +63,8 @@ class Rerun(Run):
         call = calls.take_failed_call()
         if call is None or call.error is None or self.is_own(call) or not self._request["trial"].get("fault"):
             return False
-        return (status_of(call.error) not in (304, 404, 409, 412)
-                and any(frame.role >= self.tested for frame in self.recorder.roles.callers()))
+        sleeper = self.recorder.roles.frame(caller_of_hook(), None)
+        return status_of(call.error) not in (304, 404, 409, 412) and not Role.CARRIER < sleeper.role < self.tested
 
     def _raises(self, fill: Any, info: Any, raised: Any) -> None:
         self.expected.append(raised[1])
@@ -76,7 +76,9 @@ class Rerun(Run):
         return leave(context, kind, error, traceback)
 
     def _control_call(self, call: Any, control: Any, method: str, path: str, body: Any = None) -> Any:
-        self.read_journal |= path == "requests/find" or (method == "GET" and path.startswith(("cost", "faults/")))
+        reads = path == "requests/find" or (method == "GET" and path.startswith(("cost", "faults/")))
+        if reads and self.recorder.in_body:  # the mock reads it too
+            self.read_journal |= not module_of(caller_of_hook("journal", "cost", "faults")).startswith("strata_storage")
         return call(control, method, path, body)
 
     def _resume(self) -> None:

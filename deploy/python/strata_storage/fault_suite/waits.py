@@ -3,11 +3,10 @@
 import contextlib
 import functools
 import socket
-import sys
-import traceback
 from collections.abc import Callable, Iterator
 from typing import Any, Optional
 
+from strata_storage.fault_suite.origin import caller_of_hook, module_of
 from strata_storage.patches import wrapped
 
 # Modules that sleep only between retries, and that count their tries rather than the time.
@@ -15,8 +14,7 @@ RETRYING = ("botocore.endpoint", "aiobotocore.endpoint", "urllib3.util.retry", "
 
 
 def _is_sdk_backoff() -> bool:
-    modules = (frame.f_globals.get("__name__", "") for frame, _ in traceback.walk_stack(sys._getframe()))
-    return bool(next((name for name in modules if not name.startswith("strata_storage.")), "").startswith(RETRYING))
+    return module_of(caller_of_hook()).startswith(RETRYING)
 
 
 def _sleep(is_backoff: Callable[[], bool], sleep: Any, seconds: float) -> None:
