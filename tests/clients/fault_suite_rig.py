@@ -87,9 +87,10 @@ class SuiteCase(unittest.TestCase):
         """The new findings, each with its number of tests."""
         environment = user_environment(PYTEST_DISABLE_PLUGIN_AUTOLOAD="1", AWS_DEFAULT_REGION="us-east-1",
                                        PYTHONPATH=os.pathsep.join(map(str, [PACKAGE, *packages])))
+        # The budget is to end no search on a busy machine.
         done = subprocess.run([sys.executable, "-m", "pytest", "-p", "strata_storage.fixtures", "--strata-fault-test",
-                               *options], cwd=self.folder, env=environment, stdout=subprocess.PIPE,
-                              stderr=subprocess.STDOUT, text=True, timeout=300, check=False)
+                               "--strata-fault-time=8m", *options], cwd=self.folder, env=environment,
+                              stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True, timeout=600, check=False)
         self.output = done.stdout
         self.assertEqual(done.returncode, status, self.output)
         return {cause: int(tests) for cause, tests in re.findall(r"(?m)^NEW: (.*)  \((\d+) test", self.output)}

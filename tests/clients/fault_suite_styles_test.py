@@ -78,11 +78,29 @@ class Styles(SuiteCase):
             self.write(f"test_{number}.py", HELPERS + tests)
         self.assertEqual(self.explore("--strata-fault=outage", status=1), {"error * shop.save": 8}, self.output)
 
-    @unittest.skipUnless(MOTO.is_dir(), "moto is not installed")
     def test_workers_give_one_list(self):
         self.write("test_it.py", HELPERS + NARROW)
         found = self.explore("--strata-fault=outage", "-p", "xdist", "-n2", status=1, packages=[MOTO])
         self.assertEqual(found, {"error * shop.save": 5}, self.output)
+
+    def test_a_task_belongs_to_the_code_that_made_it(self):
+        self.write("test_it.py", """
+import aiobotocore.session
+
+async def save_all(s3):
+    await asyncio.gather(s3.put_object(Bucket="shop", Key="a"), return_exceptions=True)
+
+@pytest.mark.usefixtures("strata")
+class Case(unittest.IsolatedAsyncioTestCase):
+    async def test_it(self):
+        async with aiobotocore.session.get_session().create_client("s3") as s3:
+            await asyncio.gather(s3.create_bucket(Bucket="shop"))
+            await save_all(s3)
+            await s3.head_object(Bucket="shop", Key="a")
+""")
+        found = self.explore("--strata-fault=outage", status=1, packages=[ROOT / "build/aiobotocore"])
+        self.assertEqual(found, {"error PutObject test_it.save_all": 1}, self.output)
+        self.assertIn("from 1 fault in", self.output)
 
     def test_code_in_the_tests_file_in_a_subprocess_and_on_another_cloud(self):
         self.write("test_it.py", """

@@ -65,7 +65,7 @@ class Recorder:
             _just_failed.set(None)
 
     def add(self, call: Call) -> Any:
-        call.callers, call.in_body = self.roles.callers(), self.in_body
+        call.callers, call.in_body = self.roles.callers() or _task_creators.get(), self.in_body
         if len(self.calls) < CALLS_MAX:
             self.calls.append(call)
         return self._around(call) if self._around and call.in_body else contextlib.nullcontext()
@@ -73,6 +73,7 @@ class Recorder:
 
 _recorders: list[Recorder] = []
 _within = contextvars.ContextVar("within_call", default=False)  # botocore's call comes to urllib3 too
+_task_creators: contextvars.ContextVar[tuple[Frame, ...]] = contextvars.ContextVar("task_creators", default=())
 _just_failed: contextvars.ContextVar[Optional[Call]] = contextvars.ContextVar("failed_call", default=None)
 
 
@@ -103,7 +104,8 @@ def _recorded(call: Call) -> Iterator[None]:
 
 
 def _of_botocore(client: Any, /, operation_name: str, api_params: Any) -> Call:
-    return Call(client.meta.service_model.service_name, operation_name, str(api_params.get("Key", "")))
+    key = api_params.get("Key", "") if isinstance(api_params, dict) else ""
+    return Call(client.meta.service_model.service_name, operation_name, str(key))
 
 
 def _of_urllib3(_pool: Any, /, method: str, url: str, *_: Any, **__: Any) -> Call:
@@ -116,6 +118,16 @@ def _of_urllib(_handler: Any, /, http_class: Any, req: Any, **_: Any) -> Call:
 
 def _of_aiohttp(_session: Any, /, method: str, str_or_url: Any, **_: Any) -> Call:
     return Call("", "", unquote(str(str_or_url)))
+
+
+def _create_task(create: Any, /, *arguments: Any, **keywords: Any) -> Any:
+    """In gather(client.put_object(...)), the task's own stack has nothing but the SDK."""
+    creators = _recorders[-1].roles.callers() if _recorders and not _within.get() else ()
+    token = _task_creators.set(creators or _task_creators.get())
+    try:
+        return create(*arguments, **keywords)
+    finally:
+        _task_creators.reset(token)
 
 
 def _hook(module: str, path: str, describe: Callable[..., Call], is_async: bool = False) -> Any:
@@ -138,6 +150,7 @@ def hooked() -> Iterator[None]:
         stack.enter_context(_hook("urllib3.connectionpool", "HTTPConnectionPool.urlopen", _of_urllib3))
         stack.enter_context(_hook("urllib.request", "AbstractHTTPHandler.do_open", _of_urllib))
         stack.enter_context(_hook("aiohttp.client", "ClientSession._request", _of_aiohttp, is_async=True))
+        stack.enter_context(wrapped("asyncio.base_events", "BaseEventLoop.create_task", _create_task))
         yield
 
 

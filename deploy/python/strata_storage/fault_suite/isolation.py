@@ -3,6 +3,7 @@
 import concurrent.futures.thread
 import contextlib
 import gc
+import os
 import sys
 import threading
 from collections.abc import Iterator
@@ -57,6 +58,7 @@ class Isolation:
         self._scopes = ["function"]  # of the fixtures that are being set up
         self._erased_in: set[str] = set()
         self._last: Any = None
+        self._folder = os.getcwd()
 
     @contextlib.contextmanager
     def active(self) -> Iterator[None]:
@@ -108,6 +110,7 @@ class Isolation:
                 with contextlib.suppress(Exception, pytest.fail.Exception, pytest.skip.Exception, Hung):
                     state.teardown_exact(kept)
         if kept is None:
+            os.chdir(self._folder)
             for _ in mock._undo[self._lasting_mocks:]:
                 with contextlib.suppress(Exception):
                     mock.MockAWS().stop(remove_data=False)

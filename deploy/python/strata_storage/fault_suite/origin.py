@@ -110,6 +110,7 @@ class Roles:
     def callers(self) -> tuple[Frame, ...]:
         """Innermost first. Another thread is taken to work for whatever the test's thread is doing."""
         frames = self._stack(sys._getframe())
-        if threading.get_ident() != self._thread:
-            frames += self._stack(sys._current_frames()[self._thread])
+        # A forked process may lack that thread.
+        if threading.get_ident() != self._thread and (of_test := sys._current_frames().get(self._thread)):
+            frames += self._stack(of_test)
         return tuple(frames)

@@ -4,12 +4,13 @@ Under pytest-xdist each worker explores the tests that it has run, and the contr
 
 import contextlib
 import os
+import traceback
 from collections.abc import Iterator
 from typing import Any
 
 import pytest
 
-from strata_storage.fault_limit import now
+from strata_storage.fault_limit import Hung, now
 from strata_storage.fault_suite import calls
 from strata_storage.fault_suite.accepted import Accepted
 from strata_storage.fault_suite.explorer import Explorer
@@ -63,6 +64,8 @@ class SuitePlugin:
                 Explorer(candidates, Shared(isolation, self._results, self._accepted, began + budget, self._only)).run()
         except (KeyboardInterrupt, pytest.exit.Exception):
             self._results.errors.append("the exploration was interrupted")
+        except (Exception, Hung):  # pytest would drop its report of the ordinary run
+            self._results.errors.append("the exploration ended early:\n" + traceback.format_exc())
         self._results.seconds = now() - began
 
     @pytest.hookimpl(optionalhook=True)
