@@ -9,10 +9,11 @@ from fault_test_queue_rig import LOG, QueueCase
 from fault_test_rig import SECONDS_MAX
 from strata_server import wait_for
 
-# Runs the path of each GET as a shell function.
+# Runs the path of each GET as a shell function, in one of two processes.
 WEB = r"""
 import os, socket, subprocess
 server = socket.create_server(("127.0.0.1", int(os.environ["FAULT_PORT"])))
+os.fork()
 while True:
     with server.accept()[0] as client:
         words = client.recv(4096).split()[1].decode().replace("/", " ")
@@ -65,6 +66,11 @@ class Web(ServiceCase):
         report = self.report("--only", "kill-after", service="web", run="call true; put a 1", check="call true")
         self.assertEqual((report["passed"], report["tried"]), (True, 1))
         self.assertIn("The service sent no request", report["text"])
+
+    def test_two_copies_race_within_one_service(self):
+        failed = self.failed("--copies", "2", "--only", "interleave:PutObject:*:copy1", service="web",
+                             setup="put count 0", run="call add", check="test $(get count) = 2")
+        self.assertEqual(failed, ["interleave:PutObject:shop/count:1:copy1"])
 
     def test_ctrl_c_leaves_nothing(self):
         command = self.command(service="daemon; wait", check="true")
