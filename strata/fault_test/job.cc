@@ -118,8 +118,7 @@ class JobRun {
     for (const char* const file : kAwsFileVariables) paths.insert(environment_variable(file));
     if (context_.copy != nullptr) {
       TRY_ASSIGN(const std::set<std::string> changed, context_.copy->changed_paths());
-      for (const std::string& path : changed)
-        paths.insert(path_within(context_.copy->path(), path));
+      for (const std::string& path : changed) paths.insert(context_.copy->path() + "/" + path);
     }
     return saved_.save(paths);
   }
