@@ -61,6 +61,14 @@ class Sample(BudgetCase):
         run = puts([*WORDS[:30], "index.json", "meta/head", "lock", *WORDS[30:60]]) + "; del lock"
         self.assertEqual(self.keys(run=run)[2:-2], ["index.json", "meta/head", "lock"])
 
+    def test_base64_is_found_again_wherever_its_slashes_are(self):
+        (self.folder / "ids").write_text("Xk3pQr9sTu1v==\nbN7/cWd2eRf4==\nq/Zy8xW+v/U6==\n")
+        run = "echo >> runs; id=$(sed -n $(($(wc -l < runs) % 3 + 1))p ids); put t/$id 1; put u/$id/meta 1"
+        for _ in range(3):
+            report = self.report("--only", "reset", run=run + "; true", check="true")
+            self.assertEqual({one["name"]: one["outcome"] for one in report["faults"]},
+                             {"reset:PutObject:shop/t/*:1": "passed", "reset:PutObject:shop/u/*/meta:1": "passed"})
+
     def test_the_rest_is_counted_and_can_be_asked_for(self):
         run = puts(WORDS[:30])
         self.assertCountEqual(self.keys("--all-requests", run=run), WORDS[:30])

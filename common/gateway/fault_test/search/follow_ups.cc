@@ -61,36 +61,17 @@ FollowUps::FollowUps(std::span<const Baseline> baselines, Selection selection)
     : selection_(std::move(selection)) {
   std::ranges::copy_if(selection_.only, std::back_inserter(unmatched_), names_pair);
   for (const Baseline& baseline : baselines) {
-    std::set<std::string_view> parts;
-    for (const TraceLine& line : baseline.first.lines) {
-      for (const std::string_view part : split(line.shape, '/')) parts.insert(part);
-    }
-    for (const TraceLine& line : baseline.second.lines) {
-      for (const std::string_view part : split(line.shape, '/')) {
-        if (parts.contains(part)) stable_.emplace(part);
-      }
-    }
-  }
-  for (const Baseline& baseline : baselines) {
-    Usual& usual = usual_[baseline.copy];
+    Usual usual{.patterns = KeyPatterns(baseline.first, baseline.second)};
     usual.operations = baseline.first.operations;
     for (const auto& [operation, count] : baseline.second.operations) {
       usual.operations[operation] = std::max(usual.operations[operation], count);
     }
     for (const TraceLine& line : baseline.first.lines) {
-      if (line.copy == baseline.copy) usual.series.emplace(operation_key(line), pattern_of(line));
+      if (line.copy != baseline.copy) continue;
+      usual.series.emplace(operation_key(line), usual.patterns.of(line));
     }
+    usual_.emplace(baseline.copy, std::move(usual));
   }
-}
-
-// A part that has been seen only once may be random.
-std::string FollowUps::pattern_of(const TraceLine& line) const {
-  std::string pattern;
-  for (const std::string_view part : split(line.shape, '/')) {
-    pattern.append(part.empty() || stable_.contains(part) ? part : "*").append("/");
-  }
-  pattern.pop_back();
-  return pattern;
 }
 
 std::vector<const TraceLine*> FollowUps::new_requests(const Trace& trace, uint64_t copy) const {
@@ -105,7 +86,8 @@ std::vector<const TraceLine*> FollowUps::new_requests(const Trace& trace, uint64
     for (const TraceLine& line : trace.sequel) {
       if (found.size() == kNewRequestsMax || is_one_of(&line, found)) continue;
       uint64_t& left = surplus[operation_key(line)];
-      const bool is_unknown = !usual.series.contains({operation_key(line), pattern_of(line)});
+      const bool is_unknown =
+          !usual.series.contains({operation_key(line), usual.patterns.of(line)});
       if (!is_unknown && (left == 0 || !(line.retry || takes_any))) continue;
       found.push_back(&line);
       if (left > 0) --left;
@@ -115,8 +97,8 @@ std::vector<const TraceLine*> FollowUps::new_requests(const Trace& trace, uint64
 }
 
 // Counts occurrences as the server will: from the first fault on.
-Point FollowUps::point_of(const TraceLine& line, const Trace& trace) const {
-  Point point{line.api, line.operation, !line.condition.empty(), pattern_of(line)};
+Point FollowUps::point_of(const TraceLine& line, const Trace& trace, uint64_t copy) const {
+  Point point{line.api, line.operation, !line.condition.empty(), usual_.at(copy).patterns.of(line)};
   for (const TraceLine& other : trace.sequel) {
     if (other.number < line.number && is_in_series(other, point)) ++point.occurrence;
   }
@@ -151,7 +133,7 @@ std::vector<PlannedFault> FollowUps::after(const PlannedFault& first, const Trac
   for (const TraceLine* line : new_requests(trace, first.trial.copy)) {
     if (line->retry && hits_retries(first.kind)) continue;
     for (const FaultKind kind : line->fits) {
-      const SecondFault second{kind, point_of(*line, trace), line->retry};
+      const SecondFault second{kind, point_of(*line, trace, first.trial.copy), line->retry};
       if (!is_worth_a_second(kind, *line, first) || !select(first, second)) continue;
       if (!planned_.insert(situation + name_of_second(second)).second) continue;
       PlannedFault& pair = pairs.emplace_back(first);

@@ -6,6 +6,7 @@
 #include <set>
 #include <span>
 
+#include "common/gateway/fault_test/search/key_patterns.h"
 #include "common/gateway/fault_test/search/plan.h"
 
 namespace strata::fault_test {
@@ -29,19 +30,18 @@ class FollowUps {
  private:
   // What a copy sends when it starts first and meets no fault.
   struct Usual {
-    std::map<std::string, uint64_t> operations;            // as in Trace
-    std::set<std::pair<std::string, std::string>> series;  // operation and pattern
+    KeyPatterns patterns;
+    std::map<std::string, uint64_t> operations{};            // as in Trace
+    std::set<std::pair<std::string, std::string>> series{};  // operation and pattern
   };
 
-  [[nodiscard]] std::string pattern_of(const TraceLine& line) const;
   [[nodiscard]] std::vector<const TraceLine*> new_requests(const Trace& trace, uint64_t copy) const;
-  [[nodiscard]] Point point_of(const TraceLine& line, const Trace& trace) const;
+  [[nodiscard]] Point point_of(const TraceLine& line, const Trace& trace, uint64_t copy) const;
   [[nodiscard]] bool select(const PlannedFault& first, const SecondFault& second);
 
   const Selection selection_;
-  std::set<std::string, std::less<>> stable_;  // the parts of shapes that two runs share
-  std::map<uint64_t, Usual> usual_;            // by copy
-  std::set<std::string> planned_;              // what makes pairs resemble each other
+  std::map<uint64_t, Usual> usual_;  // by copy
+  std::set<std::string> planned_;    // what makes pairs resemble each other
   std::vector<std::string> unmatched_;
 };
 

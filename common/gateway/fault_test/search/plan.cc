@@ -9,6 +9,7 @@
 
 #include "common/auth/access/pattern.h"
 #include "common/base/strings.h"
+#include "common/gateway/fault_test/search/key_patterns.h"
 #include "common/gateway/fault_test/search/order.h"
 #include "common/gateway/fault_test/search/sample.h"
 
@@ -24,30 +25,6 @@ using SeriesKey = std::tuple<std::string, std::string, bool, std::string>;
 SeriesKey series_key(const TraceLine& line, const std::string& pattern) {
   return {line.api, line.operation, !line.condition.empty(), pattern};
 }
-
-// key_shape() misses random names without digits. Those differ between two runs.
-class Patterns {
- public:
-  explicit Patterns(const Trace& other_run) {
-    for (const TraceLine& line : other_run.lines) {
-      for (const std::string_view part : split(line.shape, '/')) stable_.insert(part);
-    }
-  }
-
-  [[nodiscard]] std::string of(const TraceLine& line) {
-    std::string pattern;
-    for (const std::string_view part : split(line.shape, '/')) {
-      pattern.append(stable_.contains(part) || part.empty() ? part : "*").append("/");
-    }
-    pattern.pop_back();
-    if (pattern == line.shape || globs_.contains(pattern)) return pattern;
-    return globs_.size() < kGlobsMax ? *globs_.insert(std::move(pattern)).first : "*";
-  }
-
- private:
-  std::set<std::string_view> stable_;
-  std::set<std::string> globs_;
-};
 
 struct Position {
   const TraceLine* line = nullptr;
@@ -97,10 +74,15 @@ std::vector<Position> positions_in(const Baseline& baseline) {
     lines.push_back(&line);
     series[series_key(line, line.shape)].push_back(&line);
   }
-  Patterns patterns(baseline.second);
+  const KeyPatterns patterns(baseline.first, baseline.second);
+  std::set<std::string> globs;
   std::vector<Position> positions;
   for (const TraceLine* line : lines) {
-    const std::string pattern = patterns.of(*line);
+    std::string pattern = patterns.of(*line);
+    if (pattern != line->shape) {
+      if (globs.size() < kGlobsMax) globs.insert(pattern);
+      if (!globs.contains(pattern)) pattern.assign(1, '*');
+    }
     const SeriesKey key = series_key(*line, pattern);
     Lines& equal = series[key];
     if (equal.empty()) {
