@@ -105,6 +105,8 @@ Result<FaultTestSettings> parse_fault_test_settings(const FaultTestArguments& ar
                                                   UINT64_MAX, "at least 1"));
   }
   TRY_ASSIGN(out.time, read_time_option("--time", arguments.time));
+  // In pytest nothing stalls by default, and a suite skips its back-offs.
+  if (!is_pytest) search.selection.time = out.time;
   TRY_ASSIGN(search.timeout, read_time_option("--timeout", arguments.timeout));
   TRY_ASSIGN(search.outage, read_time_option("--outage", arguments.outage));
   search.has_service = !arguments.service.empty();

@@ -38,6 +38,21 @@ class Order(BudgetCase):
         self.assertEqual(set(kinds[:10]) & (SELDOM_USEFUL | SLOW), set())
         self.assertCountEqual([kind for kind in kinds[:50] if kind in SELDOM_USEFUL | SLOW], SELDOM_USEFUL | SLOW)
 
+    def test_waits_do_not_use_up_a_short_time(self):
+        for time, early in {"1m": set(), "5m": {"burst", "burst-after-body"}, "10m": SLOW}.items():
+            with self.subTest(time):
+                kinds = [kind for kind, _, _ in self.listed("--time", time, run=self.RUN)]
+                self.assertEqual(set(kinds[:200]) & SLOW, early)
+                self.assertLess(SLOW, set(kinds))
+
+    def test_pairs_do_not_wait_for_the_last_outages(self):
+        report = self.report("--skip", "burst*", run="for key in g h i j k; do retry put $key 1; done", check="true")
+        self.assertEqual([one["kind"] for one in report["faults"][-4:]], ["outage"] * 4)
+
+    def test_each_sort_of_key_has_to_send_its_body_again(self):
+        listed = self.listed(run="put lock 1; put 'part[1-3]' 1")
+        self.assertEqual([key for kind, _, key in listed if kind == "burst-after-body"], ["shop/lock", "shop/#"])
+
     def test_few_requests_stall_unless_asked_for(self):
         def stalled(*options):
             return [operation for kind, operation, _ in self.listed(*options, run=self.RUN) if kind == "stall"]

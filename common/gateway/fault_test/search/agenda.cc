@@ -31,6 +31,9 @@ Agenda::Agenda(const SearchSettings& settings, std::vector<PlannedFault> plan, F
   const auto slow = std::ranges::find_if(plan, costs_waiting, &PlannedFault::kind);
   first_slow_ = static_cast<size_t>(slow - plan.begin());
   next_pair_ = std::min(first_slow_, kFaultsBeforeSlowMax) + kSlowKinds;
+  last_pair_ = plan.size();
+  while (last_pair_ > 0 && costs_waiting(plan[last_pair_ - 1].kind)) --last_pair_;
+  if (!settings.selection.time) last_pair_ = std::max(last_pair_, next_pair_);
   for (PlannedFault& fault : plan) add(std::move(fault), size());
   settle();
 }
@@ -154,7 +157,7 @@ size_t Agenda::position_of_pair(const PlannedFault& pair, size_t first) {
   if (first < first_slow_ && first_slow_ + pairs_ <= kFaultsBeforeSlowMax) return first_slow_;
   const size_t position = std::max(next_pair_, first + 1);
   next_pair_ = position + kSinglesPerPair;
-  return position;
+  return std::min(position, last_pair_);
 }
 
 std::vector<size_t> Agenda::take_failures() {

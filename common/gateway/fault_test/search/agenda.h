@@ -79,6 +79,7 @@ class Agenda {
   size_t first_slow_ = 0;  // the position of the first fault that costs waiting
   size_t pairs_ = 0;       // also those beyond the limit
   size_t next_pair_ = 0;   // the position of the next pair that cannot come early
+  size_t last_pair_ = 0;   // no pair waits for the slow faults from this position on
   bool has_failed_ = false;
   bool stall_has_hung_ = false;
   bool outage_was_outlasted_ = false;

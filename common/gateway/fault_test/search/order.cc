@@ -22,6 +22,11 @@ uint64_t rounds_per_turn(FaultKind kind) {
   return has_twin ? 2 : 1;
 }
 
+// About four times what one fault of this kind may cost.
+std::chrono::minutes time_for_early_wait(FaultKind kind) {
+  return std::chrono::minutes(is_burst(kind) ? 2 : 10);
+}
+
 class FaultTurns {
  public:
   void add(PlannedFault fault) {
@@ -30,14 +35,19 @@ class FaultTurns {
     auto queue = std::ranges::find_if(queues_, [&](const Queue& one) {
       return one.of_operation == of_operation && one.faults.front().kind == fault.kind;
     });
-    if (queue == queues_.end())
+    if (queue == queues_.end()) {
       queue = queues_.insert(queue, {&of_kind_[fault.kind], of_operation});
+    }
     queue->faults.push_back(std::move(fault));
   }
 
   [[nodiscard]] bool empty() const { return queues_.empty(); }
   [[nodiscard]] bool has_new_kind() const {
     return std::ranges::any_of(queues_, [](const Queue& one) { return *one.of_kind == 0; });
+  }
+
+  [[nodiscard]] FaultKind next_kind() const {
+    return std::ranges::min_element(queues_, {}, &Queue::rank)->faults.front().kind;
   }
 
   [[nodiscard]] PlannedFault take() {
@@ -78,7 +88,8 @@ class FaultTurns {
 
 }  // namespace
 
-std::vector<PlannedFault> order_faults(std::vector<PlannedFault> faults) {
+std::vector<PlannedFault> order_faults(std::vector<PlannedFault> faults,
+                                       std::optional<std::chrono::milliseconds> time) {
   FaultTurns quick;
   FaultTurns waiting;
   for (PlannedFault& fault : faults) {
@@ -89,7 +100,9 @@ std::vector<PlannedFault> order_faults(std::vector<PlannedFault> faults) {
   while (quick.has_new_kind() || (!quick.empty() && ordered.size() < kQuickFaultsBeforeWaiting)) {
     ordered.push_back(quick.take());
   }
-  while (waiting.has_new_kind()) ordered.push_back(waiting.take());
+  while (waiting.has_new_kind() && (!time || *time >= time_for_early_wait(waiting.next_kind()))) {
+    ordered.push_back(waiting.take());
+  }
   while (!quick.empty()) ordered.push_back(quick.take());
   while (!waiting.empty()) ordered.push_back(waiting.take());
   return ordered;

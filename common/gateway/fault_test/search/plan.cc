@@ -161,7 +161,7 @@ class Planner {
     }
     std::ranges::stable_sort(ranked_, {}, &Ranked::rank);
     for (Ranked& one : ranked_) plan_.faults.push_back(std::move(one.fault));
-    plan_.faults = order_faults(std::move(plan_.faults));
+    plan_.faults = order_faults(std::move(plan_.faults), selection_.time);
     return std::move(plan_);
   }
 
@@ -189,6 +189,7 @@ class Planner {
 
   // Retries and time-outs are a client's settings, and seldom differ by request. So an operation
   // gets one burst of each kind, and an API one stall for its reads and one for its writes.
+  // But whether a body can be sent again depends on the caller, for which the key stands.
   [[nodiscard]] bool claim_wait(const PlannedFault& fault) {
     if (!is_burst(fault.kind) && !stalls(fault.kind)) return true;
     const bool is_asked_for =
@@ -196,8 +197,9 @@ class Planner {
           return !one.starts_with('*') && any_selects({one}, fault);
         });
     const Point& point = fault.trial.point;
-    const std::string operation = stalls(fault.kind) ? "" : point.operation;
-    return is_asked_for || waits_.emplace(fault.kind, point.api, operation, fault.writes).second;
+    std::string scope = stalls(fault.kind) ? "" : point.operation;
+    if (fault.kind == FaultKind::kBurstAfterBody) scope.append(" ").append(point.pattern);
+    return is_asked_for || waits_.emplace(fault.kind, point.api, scope, fault.writes).second;
   }
 
   [[nodiscard]] std::string_view why_left_out(const PlannedFault& fault,

@@ -1,7 +1,9 @@
 // The plan of a fault test: which faults are tried at which requests, and in which order.
 #pragma once
 
+#include <chrono>
 #include <map>
+#include <optional>
 #include <span>
 #include <string>
 #include <vector>
@@ -19,6 +21,7 @@ struct Selection {
   std::vector<std::string> skip{};
   bool all_requests = false;
   bool can_kill = true;
+  std::optional<std::chrono::milliseconds> time{};  // for the whole search; see order_faults()
 };
 
 // Two runs without a fault, in which the same copy started.
