@@ -103,6 +103,11 @@ class Pairs(FaultTestCase):
         self.assertIn(("denied:PutObject:shop/head:1:then:lost-answer:DeleteObject:shop/*:1", "gave_up"), one)
         self.assertEqual(sum(name.endswith(":then:denied:retry") for name, _ in one), 2)
 
+    def test_a_client_with_a_new_key_for_each_try_has_to_give_up(self):
+        run = "for n in 1 2 3 4; do put copy/$n 1 && break; done; del a"
+        failure = self.report(setup="put a 1", run=run, check='curl -sf $S3 | grep -q "<Key>"')["failure"]
+        self.assertRegex(failure["name"], ":then:denied:PutObject:shop/copy/#:1$")
+
     def test_pairs_are_chosen_and_skipped_by_name(self):
         self.assertEqual(self.failed("--only", self.HARMFUL, **self.COMMIT), [self.HARMFUL])
         self.assertEqual(self.failed("--only", "lost-answer,denied", **self.COMMIT), [])

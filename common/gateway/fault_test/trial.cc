@@ -20,6 +20,14 @@ uint64_t whole_ms(Duration length) {
   return static_cast<uint64_t>(length / std::chrono::milliseconds(1));
 }
 
+// Whether the client tries again with a new key, upload id or range, and this is such a try.
+bool is_renamed_retry(const TraceLine& line, const TrialSpec& spec) {
+  if (!spec.then || spec.then->at_retry) return false;
+  const Point& second = spec.then->point;
+  return second.pattern == spec.point.pattern && is_in_series(line, second) &&
+         is_in_series(line, spec.point);
+}
+
 }  // namespace
 
 uint64_t Trial::sender_at(int socket) {
@@ -61,15 +69,15 @@ void Trial::begin_hit(Hit& hit, FaultKind kind, const std::string& identity) con
 }
 
 Trial::Choice Trial::choose(const TraceLine& line, const std::string& identity, uint64_t attempt) {
-  const auto fails_again = [&](Hit& hit) {
-    return hit.retries && !hit.ended && hit.identity == identity &&
+  const auto fails_again = [&](Hit& hit, bool under_any_name) {
+    return hit.retries && !hit.ended && (under_any_name || hit.identity == identity) &&
            hit.retries->fails_again(std::chrono::steady_clock::now(), attempt);
   };
   const MutexLock lock(mutex_);
   if (paused_) return Choice::kIgnore;
   if (line.copy != spec_.copy) return Choice::kRecord;
-  if (fails_again(first_)) return Choice::kFault;
-  if (fails_again(second_)) return Choice::kSecondFault;
+  if (fails_again(first_, false)) return Choice::kFault;
+  if (fails_again(second_, is_renamed_retry(line, spec_))) return Choice::kSecondFault;
   ++summary_.operations[operation_key(line)];
   if (reaches_point(line)) {
     begin_hit(first_, *spec_.fault, identity);
