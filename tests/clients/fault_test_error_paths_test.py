@@ -153,8 +153,10 @@ class TrueReports(FaultTestCase):
                 self.assertIn("No client can prevent this", report["text"])
 
     def test_a_lock_that_comes_back_fails(self):
-        self.assertTrue(self.failed("--only", "late-write:Put*", run="retry put a 1 -H 'If-None-Match: *'; del a",
-                                    check="! get a"))
+        report = self.report("--only", "late-write:Put*", run="retry put a 1 -H 'If-None-Match: *'; del a",
+                             check="! get a")
+        self.assertFalse(report["passed"])
+        self.assertRegex(report["text"], "No client can prevent this.*\n.*needs an expiry")
 
     def test_a_lone_writer_gets_a_conflict_only_on_request(self):
         run = f"put a 1 -H 'If-None-Match: *' {STATUS}"

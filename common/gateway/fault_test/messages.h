@@ -80,7 +80,7 @@ struct TraceLine {
 struct LateLanding {
   uint64_t later_writes = 0;  // that succeeded since the late one was sent
   bool was_early = false;     // some of them came after it had landed
-  bool undid_delete = false;  // it had no condition, and its key had been deleted meanwhile
+  bool undid_delete = false;  // its key had been deleted meanwhile
   JSON_FIELDS(LateLanding, later_writes, was_early, undid_delete)
 };
 

@@ -145,7 +145,7 @@ void Trial::note_change(const TraceLine& line, const std::string& resource, bool
   if (spec_.fault != FaultKind::kLateWrite) return;
   const MutexLock lock(mutex_);
   if (!line.note.empty()) {
-    summary_.late.undid_delete = !deleted && line.condition.empty() && deleted_.contains(resource);
+    summary_.late.undid_delete = !deleted && deleted_.contains(resource);
   } else if (!deleted) {
     deleted_.erase(resource);
   } else if (hold_ == Hold::kHeld && deleted_.size() < kDeletedKeysMax) {

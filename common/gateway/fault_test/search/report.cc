@@ -153,6 +153,8 @@ std::string caveats_text(const FaultOutcome& failed) {
   }
   if (failed.outcome == Outcome::kUnpreventable) {
     out += "So it counts as a failure only with --only late-write.\n";
+  } else if (failed.run.trace.late.undid_delete && failed.fault.trial.point.conditional) {
+    out += "If the key is a lock, it needs an expiry. If it does no harm, skip this fault.\n";
   }
   if (!failed.repeated.value_or(true)) {
     out += "A second run with this fault did not fail: it is not stable.\n";

@@ -241,7 +241,8 @@ void Search::conclude(FaultOutcome& one) const {
     // It was run only to find the retry. A checker of two copies need not expect faults.
     one.outcome = Outcome::kNotTried;
     one.why = "the other copy's turn after a fault that fails by itself (--only '*' shows it)";
-  } else if (trace.late.undid_delete && !gave_up && !is_one_of("late-write", only)) {
+  } else if (trace.late.undid_delete && !trial.point.conditional && !gave_up &&
+             !is_one_of("late-write", only)) {
     one.outcome = Outcome::kUnpreventable;
   } else {
     one.outcome = Outcome::kFailed;
