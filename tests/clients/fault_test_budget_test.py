@@ -51,7 +51,8 @@ class Order(BudgetCase):
 
     def test_each_sort_of_key_has_to_send_its_body_again(self):
         listed = self.listed(run="put lock 1; put 'part[1-3]' 1")
-        self.assertEqual([key for kind, _, key in listed if kind == "burst-after-body"], ["shop/lock", "shop/#"])
+        self.assertEqual([key for kind, _, key in listed if kind == "burst-after-body"],
+                         ["shop/lock", "shop/#", "shop/#"])
 
     def test_few_requests_stall_unless_asked_for(self):
         def stalled(*options):

@@ -177,7 +177,7 @@ class Planner {
       return access::glob_matches(pattern, fault.name);
     });
     std::string_view reason = why_left_out(fault, !at.is_in_sample);
-    if (reason.empty() && !claim_wait(fault)) {
+    if (reason.empty() && !claim_wait(fault, at)) {
       reason = "further bursts and stalls, which take long (--only with their kind tries all)";
     }
     if (!reason.empty()) {
@@ -190,7 +190,7 @@ class Planner {
   // Retries and time-outs are a client's settings, and seldom differ by request. So an operation
   // gets one burst of each kind, and an API one stall for its reads and one for its writes.
   // But whether a body can be sent again depends on the caller, for which the key stands.
-  [[nodiscard]] bool claim_wait(const PlannedFault& fault) {
+  [[nodiscard]] bool claim_wait(const PlannedFault& fault, const Position& at) {
     if (!is_burst(fault.kind) && !stalls(fault.kind)) return true;
     const bool is_asked_for =
         std::ranges::any_of(selection_.only, [&fault](const std::string& one) {
@@ -198,7 +198,11 @@ class Planner {
         });
     const Point& point = fault.trial.point;
     std::string scope = stalls(fault.kind) ? "" : point.operation;
-    if (fault.kind == FaultKind::kBurstAfterBody) scope.append(" ").append(point.pattern);
+    if (fault.kind == FaultKind::kBurstAfterBody) {
+      // The first request of Google's resumable upload has none of the data, so the last gets one
+      // too.
+      scope += fmt::format(" {} {}", point.pattern, point.occurrence == at.series_length);
+    }
     return is_asked_for || waits_.emplace(fault.kind, point.api, scope, fault.writes).second;
   }
 
