@@ -35,7 +35,7 @@ class FaultTestCase(unittest.TestCase):
 
     def command(self, *options, **commands):
         words = [word for name, text in commands.items() for word in ("--" + name, ". ./functions; " + text)]
-        if not any("stall" in option for option in options):
+        if "--list" not in options and not any("stall" in option for option in options):
             words += ["--skip", "stall*"]  # curl has no time-out by default
         return [os.path.abspath(BINARY), "fault-test", "--buckets", "shop:public-write", *words, *options]
 
