@@ -7,6 +7,7 @@
 #include <filesystem>
 
 #include "common/base/strings.h"
+#include "common/base/user_input.h"
 #include "strata/base/temporary_folder.h"
 #include "strata/fault_test/file_walk.h"
 
@@ -38,9 +39,12 @@ std::set<std::string> paths_in_arguments(const std::vector<std::string>& command
                                          const std::filesystem::path& folder) {
   std::set<std::string> paths;
   const auto add = [&](std::string_view word) {
-    std::string path = (folder / word).lexically_normal().lexically_relative(folder);
+    if (word.starts_with("file://")) word.remove_prefix(word.find("//") + 2);
+    std::error_code no_path;
+    std::string path =
+        std::filesystem::weakly_canonical(folder / word, no_path).lexically_relative(folder);
     if (path.ends_with('/')) path.pop_back();
-    paths.insert(std::move(path));
+    if (!path.empty()) paths.insert(std::move(path));
   };
   const auto ends_path = [](char c) {
     return std::string_view("=;<>'\"\n*").find(c) != std::string_view::npos;
@@ -54,12 +58,21 @@ std::set<std::string> paths_in_arguments(const std::vector<std::string>& command
   return paths;
 }
 
+// Only by a whole argument, since "." in a script is more often the shell's command.
+bool names_whole_folder(const std::vector<std::string>& command, const std::string& folder) {
+  return std::ranges::any_of(command, [&folder](const std::string& word) {
+    std::error_code no_path;
+    return std::filesystem::equivalent(word, folder, no_path);
+  });
+}
+
 class FolderCopyPlanner {
  public:
   FolderCopyPlanner(const std::string& folder, const std::vector<std::string>& command)
       : plan_{.folder = folder},
         named_(paths_in_arguments(command, folder)),
-        device_(link_status(folder).value_or(FileStatus()).st_dev) {}
+        device_(link_status(folder).value_or(FileStatus()).st_dev),
+        names_all_(names_whole_folder(command, folder)) {}
 
   Result<FolderCopyPlan> make() {
     TRY(take_named(""));
@@ -69,10 +82,24 @@ class FolderCopyPlanner {
     }
     plan_.too_large = others_;
     plan_.linked.merge(others_);
+    for (const std::string& path : named_) note_if_outside(path);
     return std::move(plan_);
   }
 
  private:
+  // A file that exists is most likely a script or an input, and "/key" no path at all.
+  void note_if_outside(const std::string& path) {
+    std::error_code gone;
+    std::filesystem::path whole =
+        std::filesystem::weakly_canonical(entry_path(plan_.folder, path), gone);
+    if (!link_status(whole)) whole = whole.parent_path();
+    if (!whole.has_relative_path() || !std::filesystem::is_directory(whole, gone)) return;
+    const auto is_below = [&path](const std::string& top) {
+      return (path + "/").starts_with(top + "/");
+    };
+    if (is_below("..") || std::ranges::any_of(plan_.linked, is_below)) plan_.outside.insert(whole);
+  }
+
   // Takes the path from the budget, if it needs at most 1/share of what is left.
   bool take(const std::string& top, uint64_t share, bool is_named) {
     CopySize size;
@@ -105,7 +132,7 @@ class FolderCopyPlanner {
   Status take_named(const std::string& folder) {
     for (const std::string& name : names_in_folder(entry_path(plan_.folder, folder))) {
       const std::string path = entry_path(folder, name);
-      if (named_.contains(path)) {
+      if (named_.contains(path) || (names_all_ && name != ".git")) {
         if (!take(path, 1, true)) return does_not_fit(path);
       } else if (leads_to_named(path)) {
         TRY(take_named(path));
@@ -127,6 +154,7 @@ class FolderCopyPlanner {
   FolderCopyPlan plan_;
   const std::set<std::string> named_;
   const dev_t device_;
+  const bool names_all_;
   std::set<std::string> others_;  // not yet taken
   CopySize left_ = kNamedCopyMax;
   uint64_t measured_ = 0;
@@ -138,7 +166,13 @@ Result<FolderCopyPlan> plan_folder_copy(const std::vector<std::string>& command)
   std::error_code failed;
   const std::string folder = std::filesystem::current_path(failed);
   if (failed) return errno_error(failed.value(), "finding the current folder");
-  return FolderCopyPlanner(folder, command).make();
+  TRY_ASSIGN(FolderCopyPlan plan, FolderCopyPlanner(folder, command).make());
+  for (const std::string& name : {folder, environment_variable("PWD")}) {
+    if (name.size() > 1 && name.starts_with('/') &&
+        std::filesystem::equivalent(name, folder, failed))
+      plan.names.insert(name);
+  }
+  return plan;
 }
 
 }  // namespace strata::app

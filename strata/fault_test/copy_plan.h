@@ -14,6 +14,8 @@ struct FolderCopyPlan {
   std::string folder{};               // absolute, without symbolic links
   std::set<std::string> too_large{};  // linked
   std::set<std::string> linked{};     // those, and installed packages, mounts and the like
+  std::set<std::string> names{};      // of the folder: that path, and the shell's $PWD
+  std::set<std::string> outside{};    // real folders that the arguments name or lead into; absolute
 };
 
 // What the command's arguments name is copied first, and then the rest, the smallest first.

@@ -74,6 +74,11 @@ class FaultTest {
       print_note(fmt::format("Too large to copy, so the commands reach the real files: {:.500}",
                              fmt::to_string(fmt::join(plan.too_large, ", "))));
     }
+    if (!plan.outside.empty()) {
+      print_note(fmt::format(
+          "Outside the private copy, so changes are neither compared nor undone: {:.500}",
+          fmt::to_string(fmt::join(plan.outside, ", "))));
+    }
     return plan;
   }
 

@@ -11,6 +11,8 @@
 #include <cstring>
 #include <filesystem>
 
+#include "common/base/strings.h"
+#include "common/base/user_input.h"
 #include "common/runtime/harness/worker.h"
 #include "strata/base/client_environment.h"
 #include "strata/base/temporary_folder.h"
@@ -54,10 +56,54 @@ bool has_parent_in(const std::set<std::string>& paths, const std::string& path) 
   return false;
 }
 
+// Whether a local path may follow. In the folder /data, neither s3://data nor "$URL"/data is one.
+bool leads_to_local_path(std::string_view before) {
+  if (before.ends_with('"') || before.ends_with('\'')) before.remove_suffix(1);
+  const std::string_view word = before.substr(before.find_last_of(" \t\n=<>(,;@") + 1);
+  const bool is_option = word.size() == 2 && word.front() == '-';
+  return word.empty() || is_option || word.ends_with("file://") || word.ends_with("fileb://") ||
+         word.ends_with(":///");
+}
+
+bool begins_with_folder(std::string_view text, std::string_view folder) {
+  if (!text.starts_with(folder)) return false;
+  text.remove_prefix(folder.size());
+  return text.empty() || text.find_first_of("/ \t\n\"');") == 0;
+}
+
 }  // namespace
 
-std::string FolderCopy::redirected(const std::string& path) const {
-  return path == plan_.folder || path.starts_with(plan_.folder + "/") ? base_ + path : path;
+std::string FolderCopy::redirected(std::string_view text) const {
+  // In a script, a space that the path gains would make two paths of it.
+  const auto is_safe = [&](const std::string& name) {
+    const std::string& gained = name == plan_.folder ? base_ : path_;
+    return text.find(' ') == std::string_view::npos ||
+           gained.find_first_of(" \t\n\"'$&;()*") == std::string::npos;
+  };
+  std::string out;
+  for (size_t at = 0; at < text.size();) {
+    const auto name =
+        std::ranges::find_if(plan_.names, std::bind_front(begins_with_folder, text.substr(at)));
+    if (name != plan_.names.end() && leads_to_local_path(text.substr(0, at)) &&
+        (at == 0 || is_safe(*name))) {
+      out += path_;
+      at += name->size();
+    } else {
+      out += text[at++];
+    }
+  }
+  return out;
+}
+
+void FolderCopy::redirect_environment() const {
+  EnvironmentChanges changes;
+  for (const std::string& name : variable_names()) {
+    const std::string value = environment_variable(name.c_str());
+    // Temporary files are no result, and our sockets are found by these.
+    if (has_word("TMPDIR XDG_RUNTIME_DIR", name) || !value.starts_with('/')) continue;
+    if (std::string led = redirected(value); led != value) changes[name] = std::move(led);
+  }
+  change_environment(changes);
 }
 
 bool FolderCopy::is_original(const std::string& path) const {
@@ -75,12 +121,14 @@ Result<bool> FolderCopy::copy_entry(const std::string& path, const FileStatus& s
   const bool is_copied = !plan_.linked.contains(path) && ::access(from.c_str(), R_OK) == 0;
   std::error_code failed;
   if (S_ISLNK(status.st_mode)) {
-    const std::string real = std::filesystem::weakly_canonical(from, failed);
     std::filesystem::path target = std::filesystem::read_symlink(from, failed);
-    if (redirected(real) == real) {
+    // Not of the link itself, whose target may not exist yet.
+    const std::string real = std::filesystem::weakly_canonical(
+        std::filesystem::path(from).parent_path() / target, failed);
+    if (!(real + "/").starts_with(entry_path(plan_.folder, ""))) {
       links_out_.insert(path);
     } else if (target.is_absolute()) {
-      target = redirected(real);
+      target = base_ + real;
     }
     std::filesystem::create_symlink(target, to, failed);
   } else if (is_copied && S_ISDIR(status.st_mode)) {

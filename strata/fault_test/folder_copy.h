@@ -34,8 +34,10 @@ class FolderCopy {
 
   [[nodiscard]] const std::string& path() const { return path_; }
   [[nodiscard]] const std::string& real_path() const { return plan_.folder; }
-  // An absolute path within the real folder becomes the same within the copy. Others stay.
-  [[nodiscard]] std::string redirected(const std::string& path) const;
+  // An argument or a script, with its absolute paths into the real folder led to the copy.
+  [[nodiscard]] std::string redirected(std::string_view text) const;
+  // Does that to each variable of this process that begins with a path.
+  void redirect_environment() const;
 
  private:
   using Tree = std::map<std::string, FileStatus>;

@@ -91,6 +91,11 @@ class JobRun {
             .timeout = std::chrono::milliseconds(request_.timeout_ms)};
   }
 
+  // The setup, service or checker, which must see the same files as the workload.
+  [[nodiscard]] UserCommand script(const std::string& text, std::string_view output) const {
+    return command(context_.in_copy(text), output);
+  }
+
   [[nodiscard]] bool has_service() const { return !context_.commands.service.empty(); }
 
   // Each run has another, since connections to the last may still keep a server from binding it.
@@ -105,13 +110,13 @@ class JobRun {
     TRY(start_afresh());
     TRY(call(fault_test::kBeginTrial, request_.trial));
     if (context_.commands.setup.empty()) return {};
-    return run_setup(command(context_.commands.setup, "setup-output"), "the setup");
+    return run_setup(script(context_.commands.setup, "setup-output"), "the setup");
   }
 
   // Outside the trial, since a fault of its events would be saved with the state.
   Status set_up_once() {
     TRY(start_afresh());
-    UserCommand setup = command(context_.commands.setup_once, "setup-output");
+    UserCommand setup = script(context_.commands.setup_once, "setup-output");
     if (context_.commands.timeout.empty()) setup.timeout = kSetupOnceTimeout;
     TRY(run_setup(std::move(setup), "--setup-once"));
     std::set<std::string> paths{path_of("dir")};
@@ -225,7 +230,7 @@ class JobRun {
 
   // With two copies, a request that is held before or after them would wait for nobody.
   Status run_with_service() {
-    UserCommand own = command(context_.commands.service, "service-output");
+    UserCommand own = script(context_.commands.service, "service-output");
     own.watch = [this] { return take_marks(); };
     ServiceRun& service = service_.emplace(context_, request_, std::move(own), port_.number);
     if (first_ != 0) TRY(call(fault_test::kPauseTrial, {.paused = true}));
@@ -254,7 +259,7 @@ class JobRun {
 
   Status check() {
     TRY(harness::write_marks(path_of("marks"), marks_));
-    UserCommand checker = command(context_.commands.check, "check-output");
+    UserCommand checker = script(context_.commands.check, "check-output");
     std::ranges::copy(statuses_, std::back_inserter(checker.environment));
     checker.environment.push_back(fmt::format("FAULT_STATUS={}", status_));
     checker.environment.push_back("FAULT_LAST_MARK=" + result_.last_mark.value_or(""));
@@ -296,6 +301,7 @@ Result<RunResult> make_run(const JobContext& context, const std::string& line, S
 }  // namespace
 
 void serve_runs(const JobContext& context, RunnerLink& link) {
+  if (context.copy != nullptr) context.copy->redirect_environment();
   const Status ready = lead_clients_to(context.data);
   SavedSetup saved(context.data, context.folder + "-setup");
   while (harness::check_interrupt().ok()) {

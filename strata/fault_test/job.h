@@ -15,6 +15,10 @@ struct JobContext {
   std::string folder;  // for its files; it need not exist
   // Where the commands run, with `-- COMMAND`; null: in the real folder.
   FolderCopy* copy = nullptr;
+
+  [[nodiscard]] std::string in_copy(const std::string& script) const {
+    return copy == nullptr ? script : copy->redirected(script);
+  }
 };
 
 // Makes the runs that the link asks for, until an interrupt. Call it in a worker of its own

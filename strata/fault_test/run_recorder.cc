@@ -57,10 +57,7 @@ std::string RunRecorder::stdout_path(uint64_t copy) const {
 std::string RunRecorder::workload(uint64_t copy) const {
   std::string text = context_.commands.run;
   for (const std::string& word : context_.commands.words) {
-    // The user's shell has made "$PWD/out" or "--out=$PWD/out" a path in the real folder.
-    const size_t path = word.starts_with('/') ? 0 : word.find('=') + 1;
-    text += posix_shell_word(word.substr(0, path) + context_.copy->redirected(word.substr(path)));
-    text += ' ';
+    text += posix_shell_word(context_.copy->redirected(word)) + ' ';
   }
   if (!context_.commands.compares()) return text;
   return fmt::format("exec >>{}; {}", posix_shell_word(stdout_path(copy)), text);

@@ -163,7 +163,7 @@ Result<bool> ServiceRun::is_ready() {
 Result<bool> ServiceRun::passes_probe() {
   if (!probe_ && is_past(next_probe_)) {
     harness::UserCommand probe = command_;
-    probe.text = context_.commands.ready;
+    probe.text = context_.in_copy(context_.commands.ready);
     probe.output_file += "-ready";
     TRY_ASSIGN(probe_, harness::BackgroundCommand::start(std::move(probe)));
   }

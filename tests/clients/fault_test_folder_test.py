@@ -50,6 +50,19 @@ class Folder(FaultTestCase):
         again = subprocess.run(failure["command"], shell=True, timeout=SECONDS_MAX, check=False, **self.popen)
         self.assertIn("file out/deep/kept was deleted", again.stdout)
 
+    def test_an_absolute_path_leads_to_the_copy_however_it_is_given(self):
+        alias, out = self.project.with_name("alias"), self.project / "out"
+        alias.symlink_to(self.project)
+        (self.project / "next").symlink_to(out / "6")
+        self.popen["env"].update(PWD=str(alias), OUT=str(out))
+        self.passes('eval "$1"; touch ${2#file://} ${3#-o} $4 $OUT/5 next; test "${5#s3:/}" = "${6#x}"',
+                    words=[f"touch '{out}/1'", f"file://{out}/2", f"-o{out}/3", f"{alias}/out/4", f"s3:/{out}",
+                           f"x{out}"], setup=f"touch {out}/0", check=f"cd {out} && cat 0 1 2 3 4 5 6")
+
+    def test_a_real_folder_among_the_arguments_is_named(self):
+        done = self.start("--list", "--", "sh", "-c", ". ./functions; put a 1 >/dev/null", "../other/new", "out", "/k")
+        self.assertIn(f"neither compared nor undone: {self.project.with_name('other')}\n", done.stderr)
+
     def test_each_run_begins_with_the_same_files(self):
         for change in ("printf MINE > out/deep/kept; touch -d @1000 out/deep/kept", "mv out new; chmod 0 new",
                        "rm -r out; ln -s ../other out", "rm out/deep/kept; mkdir out/deep/kept ../new",
@@ -76,9 +89,10 @@ class Folder(FaultTestCase):
         os.truncate(self.project / "large/file", 5 << 30)
         report = self.passes("../bin/tool; venv/bin/tool; test -f large/file; date +%N > .git/HEAD")
         self.assertCountEqual(report["comparison"]["left_out"], ["venv", "large", ".git"])
-        done = self.start("--", "./job", "--to=large/")
-        self.assertEqual(done.returncode, 1)
-        self.assertIn("large does not fit", done.stderr)
+        for word in ("--to=large/", "."):
+            done = self.start("--", "./job", word)
+            self.assertEqual(done.returncode, 1)
+            self.assertIn("large does not fit", done.stderr)
 
     def test_the_temporary_folder_may_lie_within(self):
         self.popen["cwd"] = self.folder
