@@ -26,7 +26,7 @@ extern "C" int LLVMFuzzerTestOneInput(const uint8_t* data, size_t size) {
   std::string_view text(reinterpret_cast<const char*>(data), size);
   const std::vector<Changes> good{run_that_wrote(strata::take_until(text, '~')),
                                   run_that_wrote(strata::take_until(text, '~'))};
-  for (const Changes& one : good) CHECK(differences_of(good, one, Repeats::kNone).wrong.empty());
-  (void)differences_of(good, run_that_wrote(text), Repeats::kTwins);
+  for (const Changes& one : good) CHECK(differences_of(good, one, {}).wrong.empty());
+  (void)differences_of(good, run_that_wrote(text), {.repeats = Repeats::kTwins, .reordered = true});
   return 0;
 }

@@ -31,12 +31,15 @@ Forms forms_of(const Change& change) {
   if (shares_names(item.kind)) exact = change.content + codec::encode_json(item.metadata);
   // The lines of a log are compared only if its name is fixed.
   const std::string content = is_log(item) && change.source.empty() ? "" : change.content;
-  std::string outline = change.source;
-  if (outline.empty() && !is_log(item)) outline = masked(item.text, Mask::kGenerated);
+  const auto outline = [&](Mask mask) -> std::string {
+    if (!change.source.empty()) return change.source;
+    return is_log(item) || item.text.empty() ? content : masked(item.text, mask);
+  };
   const std::string_view kind = codec::json_name(item.kind);
   return {form(label_of(item), exact),
           form(change.shape, content),
-          form(change.shape, outline.empty() ? content : outline),
+          form(change.shape, outline(Mask::kIds)),
+          form(change.shape, outline(Mask::kGenerated)),
           form(change.shape, ""),
           form(kind, content),
           form(kind, "")};

@@ -26,7 +26,15 @@ struct Change {
 };
 
 // The levels of a change's forms.
-enum ChangeLevel : uint8_t { kByName, kByContent, kByOutline, kByShape, kByContentAlone, kByKind };
+enum ChangeLevel : uint8_t {
+  kByName,
+  kByContent,
+  kByAmounts,
+  kByOutline,
+  kByShape,
+  kByContentAlone,
+  kByKind
+};
 
 struct Changes {
   std::vector<Change> all;

@@ -20,19 +20,39 @@ bool hit_one_of(const Trace& trace, std::string_view operations) {
   });
 }
 
-// A message that comes late, or whose delivery was lost, stays for the consumer's next run.
+bool is_hit_delivery(const TraceLine& line) {
+  return !line.note.empty() && (!line.target.empty() || line.operation == "ReceiveMessage");
+}
+
+bool was_polled(const Trace& trace, const std::string& queue) {
+  return std::ranges::any_of(trace.lines, [&queue](const TraceLine& line) {
+    return line.resource == queue && (!line.target.empty() || line.operation == "ReceiveMessage");
+  });
+}
+
+bool fails_to_the_end(const TrialSpec& trial) {
+  const auto lasts = [](FaultKind kind) { return hits_retries(kind) && !is_burst(kind); };
+  return (trial.fault && lasts(*trial.fault)) || (trial.then && lasts(trial.then->kind));
+}
+
+// A message stays for the consumer's next run if it comes late, if its delivery was lost, or if
+// the consumer gave up a request for it.
 // Returns a queue where that has happened, or nothing.
 std::string queue_with_work_left(const RunRequest& request, const Trace& trace, const Changes& good,
                                  const Changes& run) {
   const std::optional<FaultKind> fault = request.trial.fault;
   if (fault == FaultKind::kDuplicate || fault == FaultKind::kInterleave) return {};
-  const auto is_hit_delivery = [](const TraceLine& line) {
-    return !line.note.empty() && (!line.target.empty() || line.operation == "ReceiveMessage");
-  };
-  if (std::ranges::none_of(trace.lines, is_hit_delivery)) return {};
+  const bool delivery_was_hit = std::ranges::any_of(trace.lines, is_hit_delivery);
+  const bool gave_up_request =
+      !request.trial.of_service &&
+      (fails_to_the_end(request.trial) ||
+       (!trace.retried && !hit_one_of(trace, "DeleteMessage DeleteMessageBatch")));
   for (const auto& [queue, count] : run.backlog) {
     const Change* const change = good.find({.kind = ItemKind::kMessage, .name = queue});
     if (change != nullptr && change->action == Action::kCreated) continue;
+    if (!delivery_was_hit && (!gave_up_request || change == nullptr)) continue;
+    // A service has had its later deliveries, so this is a dead letter or a message of its own.
+    if (request.trial.of_service && !was_polled(trace, queue)) continue;
     const auto usual = good.backlog.find(queue);
     if (usual == good.backlog.end() || count > usual->second) return queue;
   }
@@ -44,6 +64,25 @@ Repeats repeats_after(const RunRequest& request, const Trace& trace) {
   const bool of_message = request.trial.fault == FaultKind::kDuplicate ||
                           hit_one_of(trace, "SendMessage SendMessageBatch Publish PublishBatch");
   return of_message ? Repeats::kMessages : Repeats::kTwins;
+}
+
+Leeway leeway_of(const RunRequest& request, const RunResult& result, const Changes& good) {
+  Leeway out{.repeats = repeats_after(request, result.trace),
+             .reordered = std::ranges::any_of(result.trace.lines, is_hit_delivery),
+             .killed = request.trial.fault && kills(*request.trial.fault)};
+  const auto is_object = [](const Change& one) { return one.item.kind == ItemKind::kObject; };
+  out.logs_again = (out.reordered || (result.service && result.service->restarts > 0)) &&
+                   std::ranges::any_of(good.all, is_object);
+  if (!fails_to_the_end(request.trial)) return out;
+  for (const TraceLine& line : result.trace.lines) {
+    const std::string operation = ascii_lower(line.operation);
+    const bool aborts = operation.starts_with("abort");
+    if (!aborts && operation.find("delete") == std::string::npos) continue;
+    if (line.note.empty()) continue;
+    out.undeletable.insert(
+        label_of({.kind = aborts ? ItemKind::kUpload : ItemKind::kObject, .name = line.resource}));
+  }
+  return out;
 }
 
 }  // namespace
@@ -88,8 +127,9 @@ std::vector<std::string> Comparison::compare(const RunRequest& request, const Ru
     closest->harmless.insert(fmt::format(
         "a message stayed in {} for a later delivery, so that run counted as giving up", queue));
   } else {
+    const Leeway leeway = leeway_of(request, result, *all[0]);
     for (const auto& [first_copy, runs] : good_) {
-      Differences found = differences_of(runs, run, repeats_after(request, result.trace));
+      Differences found = differences_of(runs, run, leeway);
       if (!closest || found.wrong.size() < closest->wrong.size()) closest = std::move(found);
     }
   }
@@ -133,7 +173,7 @@ std::optional<ComparisonReport> Comparison::report() const {
   if (good_.empty()) return std::nullopt;
   ComparisonReport out{.left_out = left_out_, .notes = notes_};
   for (const auto& [first_copy, runs] : good_) {
-    const Differences own = differences_of(runs, runs.front(), Repeats::kNone);
+    const Differences own = differences_of(runs, runs.front(), {});
     out.compared = std::max<uint64_t>(out.compared, own.compared);
     for (const std::string& what : own.varying) out.left_out[what] = "varies without a fault";
   }

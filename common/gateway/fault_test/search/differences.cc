@@ -32,8 +32,8 @@ bool is_logging(const Change& change) {
 
 class RunDifferences {
  public:
-  RunDifferences(const std::vector<Changes>& good, const Changes& run, Repeats repeats)
-      : good_(good), run_(run), repeats_(repeats) {}
+  RunDifferences(const std::vector<Changes>& good, const Changes& run, const Leeway& leeway)
+      : good_(good), run_(run), leeway_(leeway) {}
 
   Differences find() {
     std::vector<const std::vector<Forms>*> forms;
@@ -74,7 +74,7 @@ class RunDifferences {
     }
     if (one.level == kByName) return;
     if (!shares_names(kind)) out_.varying.insert("the name of " + change.shape);
-    if (one.level == kByOutline && change.source.empty()) {
+    if ((one.level == kByAmounts || one.level == kByOutline) && change.source.empty()) {
       out_.varying.insert("times and ids in " + change.shape);
     } else if (one.level == kByShape || one.level == kByKind) {
       out_.varying.insert("the content of " + change.shape);
@@ -93,7 +93,7 @@ class RunDifferences {
       std::vector<const Change*> same;
       same.reserve(good_.size());
       for (const Changes& other : good_) same.push_back(other.find(change.item));
-      add_item_differences(same, *run_.find(change.item), out_);
+      add_item_differences(same, *run_.find(change.item), leeway_, out_);
       return;
     }
     if (one.level != kByShape && one.level != kByKind) ++out_.compared;
@@ -116,20 +116,24 @@ class RunDifferences {
 
   // Such as a database's segments: a retry may add one, and only the program can read them.
   [[nodiscard]] bool is_in_opaque_series(const Change& change) const {
-    return repeats_ != Repeats::kNone && opaque_.contains(change.shape);
+    return leeway_.repeats != Repeats::kNone && opaque_.contains(change.shape);
   }
 
   // Empty if it is not harmless.
   [[nodiscard]] std::string_view why_harmless(const Change& change) const {
     const ItemKind kind = change.item.kind;
     if (is_logging(change)) return "has more lines, about errors or retries";
-    if (change.action != Action::kCreated || repeats_ == Repeats::kNone) return {};
+    if (change.action != Action::kCreated || leeway_.repeats == Repeats::kNone) return {};
+    if (leeway_.undeletable.contains(label_of(change.item))) {
+      return "is left, since every try to remove it failed";
+    }
     if (kind == ItemKind::kUpload) {
+      if (leeway_.killed) return "is left, since the service was killed";
       return change.item.bytes == 0 ? "is left without parts; the client may never have got its id"
                                     : "";
     }
     if ((shares_names(kind) && change.repeats) ||
-        (kind == ItemKind::kMessage && repeats_ == Repeats::kMessages)) {
+        (kind == ItemKind::kMessage && leeway_.repeats == Repeats::kMessages)) {
       return "came twice, as it can with any retry";
     }
     return is_in_opaque_series(change)
@@ -152,7 +156,7 @@ class RunDifferences {
 
   const std::vector<Changes>& good_;
   const Changes& run_;
-  const Repeats repeats_;
+  const Leeway& leeway_;
   std::set<std::string> uncounted_;           // forms whose number varies
   std::set<std::string> opaque_;              // shapes whose content varies and cannot be compared
   std::multimap<std::string, size_t> extra_;  // of the run, by their form kByShape
@@ -169,8 +173,9 @@ bool is_always_moved(const std::vector<const Changes*>& good, const Item& item) 
 
 }  // namespace
 
-Differences differences_of(const std::vector<Changes>& good, const Changes& run, Repeats repeats) {
-  return RunDifferences(good, run, repeats).find();
+Differences differences_of(const std::vector<Changes>& good, const Changes& run,
+                           const Leeway& leeway) {
+  return RunDifferences(good, run, leeway).find();
 }
 
 Differences damage_of(const std::vector<const Changes*>& good, const Changes& run) {

@@ -24,9 +24,18 @@ enum class Repeats : uint8_t {
   kMessages,  // and any message, since a send was retried; its twin may have been consumed
 };
 
+// What a run's faults explain, even if the program is right.
+struct Leeway {
+  Repeats repeats = Repeats::kNone;
+  bool reordered = false;               // a message came late or again
+  bool logs_again = false;              // work was done again, and its result is not only in logs
+  bool killed = false;                  // a service had no chance to clean up
+  std::set<std::string> undeletable{};  // labels of items whose removal was refused to the end
+};
+
 // Of a run that exited with 0. There is at least one good run, here and below.
 [[nodiscard]] Differences differences_of(const std::vector<Changes>& good, const Changes& run,
-                                         Repeats repeats);
+                                         const Leeway& leeway);
 
 // Of a run that gave up or was killed: what it changed or deleted although good runs do not, and
 // what it deleted without the copy that they make.
@@ -34,7 +43,7 @@ enum class Repeats : uint8_t {
 
 // Compares content and metadata of an item that all runs have written under one name.
 void add_item_differences(const std::vector<const Change*>& good, const Change& run,
-                          Differences& out);
+                          const Leeway& leeway, Differences& out);
 
 // `"500"` or `20 bytes`, and the like; then ", not" and the same of the good item.
 [[nodiscard]] std::string content_contrast(const Item& item, const Item& good);

@@ -3,6 +3,7 @@
 
 #include <algorithm>
 
+#include "common/base/parse.h"
 #include "common/base/strings.h"
 #include "common/gateway/fault_test/search/differences.h"
 #include "common/gateway/fault_test/search/report.h"
@@ -13,10 +14,12 @@ namespace {
 
 using GoodItems = std::vector<const Change*>;
 
-constexpr size_t kNoNumbersLevel = 2;  // of line_forms()
+constexpr size_t kNoNumbersLevel = 3;  // of line_forms()
 constexpr size_t kContrastContextBytes = 30;
 // Of content that varies, only a loss of more than half counts, and of a few bytes only all.
 constexpr uint64_t kShrinkSlackBytes = 16;
+// Good runs hardly measure so many seconds or tries, and all the same number.
+constexpr uint64_t kUnmeasuredNumberMin = 10;
 
 template <typename Get>
 bool all_agree(const GoodItems& good, const Get& get) {
@@ -33,8 +36,8 @@ std::vector<Forms> line_forms(std::string_view text, bool after_last_bar) {
   std::vector<Forms> lines;
   for (size_t i = after_last_bar ? shown.last_bar.value_or(0) : 0; i < shown.lines.size(); ++i) {
     const std::string& line = shown.lines[i];
-    lines.push_back({masked(line, Mask::kTimings), masked(line, Mask::kGenerated),
-                     masked(line, Mask::kNumbers), ""});
+    lines.push_back({masked(line, Mask::kTimings), masked(line, Mask::kIds),
+                     masked(line, Mask::kGenerated), masked(line, Mask::kNumbers), ""});
   }
   return lines;
 }
@@ -57,7 +60,8 @@ std::string lines_text(const std::vector<std::string_view>& lines) {
 }
 
 // In any order, since threads print as they finish.
-void add_line_differences(const GoodItems& good, const Item& item, Differences& out) {
+void add_line_differences(const GoodItems& good, const Item& item, const Leeway& leeway,
+                          Differences& out) {
   // A display of progress may have many lines, and prints them more often in a longer run.
   const auto has_bar = [](const Item& one) { return shown_output(one.text).last_bar.has_value(); };
   const bool shows_progress = std::ranges::all_of(good, has_bar, &Change::item);
@@ -88,6 +92,8 @@ void add_line_differences(const GoodItems& good, const Item& item, Differences& 
   // A warning may come with a stack trace, and with the lines of the step that is repeated.
   if (missing.empty() && (has_bar(item) || std::ranges::any_of(extra, mentions_trouble))) {
     out.harmless.insert(label + " has more lines, about errors, retries or progress");
+  } else if (missing.empty() && leeway.logs_again) {
+    out.harmless.insert(label + " has more lines, after a second delivery or a restart");
   } else {
     out.wrong.push_back(label + " has " + lines_text(extra) + (missing.empty() ? " too" : ""));
   }
@@ -96,13 +102,17 @@ void add_line_differences(const GoodItems& good, const Item& item, Differences& 
 // For content that varies: whether it is as the good runs have it, as far as they agree.
 bool resembles(const GoodItems& good, const Change& run, Differences& out) {
   const auto outline = [](std::string_view text) {
-    return std::vector<Forms>{{std::string(text), masked(text, Mask::kGenerated)}};
+    return std::vector<Forms>{{std::string(text), masked(text, Mask::kStamps),
+                               masked(text, Mask::kIds), masked(text, Mask::kGenerated)}};
   };
   if (std::ranges::all_of(good, has_text)) {
     const Pairing pairing = pair_parts(good, outline(run.item.text), outline);
-    const std::string fixed = masked(good.front()->item.text, Mask::kGenerated);
+    const std::string fixed =
+        pairing.expected.empty()
+            ? ""
+            : outline(good.front()->item.text).front()[pairing.expected.front().level];
     const bool fits = has_text(&run) || good.front()->item.bytes < kItemTextBytesMax / 2;
-    if (!pairing.expected.empty() && fits && std::ranges::any_of(fixed, is_alphanumeric)) {
+    if (fits && std::ranges::any_of(fixed, is_alphanumeric)) {
       out.varying.insert("times and ids in " + label_of(run.item));
       ++out.compared;
       return pairing.expected.front().found;
@@ -113,7 +123,31 @@ bool resembles(const GoodItems& good, const Change& run, Differences& out) {
   return std::ranges::any_of(good, [&](const Change* one) { return one->item.bytes <= enough; });
 }
 
-void add_content_differences(const GoodItems& good, const Change& run, Differences& out) {
+// For texts that differ only in what looks like timings: "seconds": 1800 may be a customer's.
+bool differs_in_stored_number(std::string_view text, std::string_view good) {
+  auto at = static_cast<size_t>(std::ranges::mismatch(good, text).in1 - good.begin());
+  while (at > 0 && (is_digit(good[at - 1]) || good[at - 1] == '.')) --at;
+  const size_t end = std::min(good.find_first_not_of("0123456789", at), good.size());
+  const std::string name =
+      ascii_lower(good.substr(0, good.substr(0, at).find_last_not_of("\":= ") + 1));
+  if (name.ends_with("ms") || trim(good.substr(end)).starts_with("ms")) return false;
+  return parse_u64(good.substr(at, end - at)).value_or(0) >= kUnmeasuredNumberMin;
+}
+
+// Such as the list of the messages that a consumer has seen.
+bool differs_only_in_order(const GoodItems& good, const Change& run) {
+  if (run.item.text.empty() || !std::ranges::all_of(good, has_text)) return false;
+  for (const Mask mask : {Mask::kStamps, Mask::kIds, Mask::kGenerated}) {
+    const auto form = [mask](const Change& one) { return masked(one.item.text, mask); };
+    if (!all_agree(good, form)) continue;
+    return has_same_words(run.item.text, good.front()->item.text) ||
+           (form(run) != form(*good.front()) && has_same_words(form(run), form(*good.front())));
+  }
+  return false;
+}
+
+void add_content_differences(const GoodItems& good, const Change& run, const Leeway& leeway,
+                             Differences& out) {
   const Change& first = *good.front();
   const bool is_stable = all_agree(good, [](const Change& one) { return one.content; });
   const bool is_copy =
@@ -123,13 +157,21 @@ void add_content_differences(const GoodItems& good, const Change& run, Differenc
     is_right = run.source == first.source || run.item.digest == first.item.digest;
   } else if (!is_right && is_log(run.item) && has_text(&run) &&
              std::ranges::all_of(good, has_text)) {
-    add_line_differences(good, run.item, out);
+    add_line_differences(good, run.item, leeway, out);
     return;
   } else if (!is_stable) {
     is_right = resembles(good, run, out);
+  } else if (is_right && run.item.digest != first.item.digest) {
+    is_right = !all_agree(good, [](const Change& one) { return one.item.digest; }) ||
+               !differs_in_stored_number(run.item.text, first.item.text);
+    if (is_right) out.harmless.insert(run.shape + " differs in a duration or a count of tries");
   }
   if ((is_copy || is_stable) && (first.item.bytes > 0 || !is_log(first.item))) ++out.compared;
   if (is_right) return;
+  if (leeway.reordered && !is_copy && differs_only_in_order(good, run)) {
+    out.harmless.insert(run.shape + " has its words in another order, as the messages came");
+    return;
+  }
   out.wrong.push_back(fmt::format("{} has {}{}", label_of(run.item),
                                   content_contrast(run.item, first.item),
                                   is_copy ? "; it should equal " + first.source : ""));
@@ -152,8 +194,8 @@ std::string content_contrast(const Item& item, const Item& good) {
 }
 
 void add_item_differences(const std::vector<const Change*>& good, const Change& run,
-                          Differences& out) {
-  add_content_differences(good, run, out);
+                          const Leeway& leeway, Differences& out) {
+  add_content_differences(good, run, leeway, out);
   std::set<std::string> names;
   for (const Change* const one : {good.front(), &run}) {
     for (const auto& [name, value] : one->item.metadata) names.insert(name);

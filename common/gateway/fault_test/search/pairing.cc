@@ -43,12 +43,19 @@ void expect_common(const std::vector<const std::vector<Forms>*>& good, size_t le
   }
 }
 
+// Otherwise a * could stand for a whole record of JSON or CSV.
+size_t field_ends_in(std::string_view form) {
+  return static_cast<size_t>(std::ranges::count_if(form, [](char c) {
+    return std::string_view(" \t\n,;|\"<").find(c) != std::string_view::npos;
+  }));
+}
+
 // A random word may happen to have no digit, and is then not masked.
 ByForm::iterator find_by_glob(ByForm& offered, std::string_view form, size_t& tried) {
   if (form.size() > kFormGlobBytesMax || form.find('*') == form.npos) return offered.end();
+  const size_t fields = field_ends_in(form);
   for (auto one = offered.begin(); one != offered.end() && ++tried <= kFormGlobsMax; ++one) {
-    if (one->first.size() <= kFormGlobBytesMax &&
-        std::ranges::count(one->first, ' ') == std::ranges::count(form, ' ') &&
+    if (one->first.size() <= kFormGlobBytesMax && field_ends_in(one->first) == fields &&
         access::glob_matches(form, one->first)) {
       return one;
     }

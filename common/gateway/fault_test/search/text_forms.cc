@@ -66,8 +66,25 @@ size_t leading_timing_bytes(std::string_view text, std::string_view word,
 
 bool is_masked_word(std::string_view word, Mask mask) {
   if (mask == Mask::kTimings || std::ranges::none_of(word, is_digit)) return false;
-  return mask == Mask::kNumbers || word.size() > kCountDigitsMax ||
-         !std::ranges::all_of(word, is_digit);
+  if (mask == Mask::kNumbers || word.starts_with("0.")) return true;
+  const auto digits = static_cast<size_t>(std::ranges::find_if_not(word, is_digit) - word.begin());
+  if (digits > kCountDigitsMax) return true;
+  const std::string_view rest = word.substr(digits);
+  if (rest.empty()) return false;
+  if (mask == Mask::kStamps)
+    return rest.find(':') != std::string_view::npos || std::ranges::count(rest, '-') > 1;
+  return mask == Mask::kGenerated || rest.front() != '.' ||
+         !std::ranges::all_of(rest.substr(1), is_digit);
+}
+
+std::vector<std::string_view> sorted_words_of(std::string_view text) {
+  std::vector<std::string_view> words;
+  while (!text.empty()) {
+    words.push_back(text.substr(0, std::max<size_t>(leading_word_bytes(text), 1)));
+    text.remove_prefix(words.back().size());
+  }
+  std::ranges::sort(words);
+  return words;
 }
 
 std::string without_colours_and_padding(std::string_view line) {
@@ -120,6 +137,10 @@ std::string masked(std::string_view text, Mask mask) {
   return out;
 }
 
+bool has_same_words(std::string_view one, std::string_view other) {
+  return sorted_words_of(one) == sorted_words_of(other);
+}
+
 ShownOutput shown_output(std::string_view output) {
   ShownOutput shown;
   while (!output.empty()) {
@@ -139,10 +160,13 @@ ShownOutput shown_output(std::string_view output) {
 }
 
 bool mentions_trouble(std::string_view line) {
-  return contains_any_of(line, {"retry",       "retrie",  "attempt",   " again",      "backoff",
-                                "backing off", "waiting", "sleeping",  "resuming",    "reconnect",
-                                "warn",        "error",   "exception", "fail",        "timeout",
-                                "timed out",   "throttl", "slowdown",  "unavailable", "debug"});
+  return contains_any_of(
+      line,
+      {"retry",     "retrie",    "attempt",   " again",   "backoff",     "backing off", "waiting",
+       "sleeping",  "resuming",  "reconnect", "warn",     "error",       "exception",   "fail",
+       "timeout",   "timed out", "throttl",   "slowdown", "unavailable", "debug",       "denied",
+       "forbidden", "expired",   "refused",   "conflict", "could not",   "cannot",      "unable",
+       "duplicate", "already",   "skipp"});
 }
 
 std::string excerpt(std::string_view text) {

@@ -13,10 +13,15 @@ namespace strata::fault_test {
 enum class Mask : uint8_t {
   // Durations, rates and counts of tries. Good runs may agree on them, and a retry changes them.
   kTimings,
-  kGenerated,  // dates, ids and fractions; whole numbers of up to eight digits stay
+  kStamps,     // dates, times and UUIDs, and fractions below 1, which are often durations
+  kIds,        // all words with a digit, but for numbers such as 500 and 10.50
+  kGenerated,  // all fractions; whole numbers of up to eight digits stay
   kNumbers,    // every word with a digit
 };
 [[nodiscard]] std::string masked(std::string_view text, Mask mask);
+
+// Whether the texts have the same words, in any order.
+[[nodiscard]] bool has_same_words(std::string_view one, std::string_view other);
 
 // What a terminal would show in the end.
 struct ShownOutput {
@@ -25,7 +30,7 @@ struct ShownOutput {
 };
 [[nodiscard]] ShownOutput shown_output(std::string_view output);
 
-// Whether the line speaks of an error or a retry.
+// Whether the line speaks of an error, a retry or a duplicate.
 [[nodiscard]] bool mentions_trouble(std::string_view line);
 
 // The beginning of the text on one line, in quotes.
