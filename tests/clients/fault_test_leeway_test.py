@@ -35,6 +35,12 @@ class Masks(LeewayCase):
     def test_a_record_that_comes_twice(self):
         self.differs("reset", "shop/a has", run=f'put a "{UUID},ann\n" || put a "{UUID},ann\n{UUID},ann\n"')
 
+    def test_an_overwrite_in_place_of_a_random_name(self):
+        for key in (UUID, "$(tr -dc g-z < /dev/urandom | head -c 9)"):
+            with self.subTest(key):
+                self.differs("denied:Get*", "shop/1 was changed", setup="put 1 old",
+                             run=f"if get 1 > /dev/null; then put {key} new; else put 1 new; fi")
+
     def test_seconds_may_be_data(self):
         self.differs("reset", "seconds=120", run="put a seconds=60 || put a seconds=120")
         self.notes("reset", "a duration", run="put a seconds=0 || put a seconds=12")

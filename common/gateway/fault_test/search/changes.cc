@@ -24,8 +24,10 @@ std::string identity_of(const Item& item) {
 Forms forms_of(const Change& change) {
   const Item& item = change.item;
   const std::string_view sign = change.action == Action::kDeleted ? "-" : "+";
-  const auto form = [sign](std::string_view name, std::string_view content) {
-    return fmt::format("{}{} {}", sign, name, content);
+  // To overwrite an item must not pass for creating one with a random name.
+  const std::string_view age = change.action == Action::kCreated ? "new" : "old";
+  const auto form = [sign, age](std::string_view name, std::string_view content) {
+    return fmt::format("{}{} {} {}", sign, age, name, content);
   };
   std::string exact;
   if (shares_names(item.kind)) exact = change.content + codec::encode_json(item.metadata);
@@ -36,7 +38,7 @@ Forms forms_of(const Change& change) {
     return is_log(item) || item.text.empty() ? content : masked(item.text, mask);
   };
   const std::string_view kind = codec::json_name(item.kind);
-  return {form(label_of(item), exact),
+  return {fmt::format("{}{} {}", sign, label_of(item), exact),
           form(change.shape, content),
           form(change.shape, outline(Mask::kIds)),
           form(change.shape, outline(Mask::kGenerated)),
