@@ -70,9 +70,71 @@ def url():
 def test_it(url):
     check(client(endpoint_url=url))
 """
+IN_BODY = """
+def test_lists(s3):
+    assert s3.list_objects_v2(Bucket="shop")["KeyCount"] == 1
+
+def test_swallows(s3):
+    try:
+        s3.put_object(Bucket="shop", Key="b")
+    except Exception:
+        pass
+    assert s3.list_objects_v2(Bucket="shop")["KeyCount"] == 2
+"""
 
 
 class Styles(SuiteCase):
+    def test_logic_in_the_tests_body(self):
+        self.write("test_it.py", IN_BODY + """
+def read(s3, key):
+    return s3.get_object(Bucket="shop", Key=key)["Body"].read()
+
+def test_with_a_helper(s3):
+    for entry in s3.list_objects_v2(Bucket="shop").get("Contents", []):
+        s3.put_object(Bucket="shop", Key=entry["Key"], Body="2")
+    assert read(s3, "a") == b"2"
+
+def test_sound(s3):
+    try:
+        s3.get_object(Bucket="shop", Key="b")
+    except shop.ClientError as error:
+        code = error.response["Error"]["Code"]
+    assert code == "NoSuchKey"
+""")
+        self.assertEqual(self.explore("--strata-fault=empty-page,denied", status=1), {
+            "paging ListObjectsV2 test_it.test_lists": 1, "error * test_it.test_swallows": 1,
+            "paging ListObjectsV2 test_it.test_with_a_helper": 1}, self.output)
+        self.assertIn("faults in 4 tests", self.output)
+
+    def test_beside_a_project_a_tests_plain_request_is_only_a_remark(self):
+        self.write("test_it.py", IN_BODY + "def test_project(s3): shop.get(s3, 'a')")
+        self.assertEqual(self.explore("--strata-fault=empty-page,denied", status=1),
+                         {"error * test_it.test_swallows": 1}, self.output)
+        self.assertRegex(self.output, "1 remark .*\n  paging ListObjectsV2 test_it.test_lists")
+
+    def test_a_function_that_swallows_an_installed_packages_error(self):
+        packages = self.folder / "site-packages"
+        packages.mkdir()
+        (self.folder / "shop.py").rename(packages / "shop.py")
+        self.write("test_it.py", """
+def save(s3):
+    try:
+        shop.put(s3, "b")
+    except Exception:
+        pass
+
+def test_it(s3):
+    save(s3)
+    assert s3.list_objects_v2(Bucket="shop")["KeyCount"] == 2
+""")
+        self.assertEqual(self.explore("--strata-fault=denied", status=1, packages=[packages]),
+                         {"error * test_it.save": 1}, self.output)
+
+    def test_what_aws_would_refuse_in_a_rerun_belongs_to_its_test(self):
+        self.write("test_it.py", HELPERS + "@mock_aws\ndef test_it(): client().create_bucket(Bucket='Bad_Name')")
+        self.explore("--strata-fault=denied", status=0)
+        self.assertRegex(self.output, "Bad_Name.*\n  test_it.py::test_it\n[^ ]")
+
     def test_mocks_servers_and_scopes(self):
         for number, tests in enumerate((NARROW, WIDE.format("module"), SERVER, WIDE.format("session"))):
             self.write(f"test_{number}.py", HELPERS + tests)

@@ -3,6 +3,7 @@
 import re
 import shlex
 import unittest
+from xml.etree import ElementTree
 
 from fault_suite_rig import SHOP, SuiteCase
 
@@ -16,6 +17,10 @@ NAMES = """
 def test_names(s3):
     assert shop.names(s3) == ["a"]
 """
+
+
+def failures_in(junit_file):
+    return [case.get("name") for case in ElementTree.parse(junit_file).findall(".//testcase[failure]")]
 
 
 class Findings(SuiteCase):
@@ -139,8 +144,12 @@ def test_fails(s3):
 def test_skipped(s3):
     pass
 
-def test_own(s3):
-    s3.list_objects_v2(Bucket="shop")["Contents"]
+@pytest.fixture
+def url(strata):
+    return strata.aws("sqs").create_queue(QueueName="jobs")["QueueUrl"]
+
+def test_own(strata, url):
+    assert not strata.aws("sqs").receive_message(QueueUrl=url).get("Messages")
 
 @pytest.mark.strata_fault_test(runs=1)
 def test_marked():
@@ -149,12 +158,13 @@ def test_marked():
 """)
         self.assertEqual(self.explore(status=1), {})
         for text in ("1 failed, 5 passed, 1 skipped", "alone\n.*test_once\n.*test_twice", "a fault\n.*test_fails",
-                     "skipped\n.*test_skipped", "only the test itself.*\n.*test_own", "their own\n.*test_marked"):
+                     "skipped\n.*test_skipped", "and checks send.*\n.*test_own", "their own\n.*test_marked"):
             self.assertRegex(self.output, text)
 
     def test_a_run_that_tries_nothing_fails(self):
         self.write("test_it.py", "def test_it(): pass")
-        self.explore(status=1)
+        self.explore("--junitxml=report.xml", status=1)
+        self.assertEqual(failures_in(self.folder / "report.xml"), ["exploration"])
         self.assertIn("no test sent a request", self.output)
 
 
@@ -170,7 +180,8 @@ class Accepted(SuiteCase):
 
         self.write("shop.py", "\n\n" + SHOP)
         self.write("test_it.py", NAMES + SAVE.replace("test_save", "test_renamed"))
-        self.assertEqual(self.explore(status=1), {"paging ListObjectsV2 shop.names": 1})
+        self.assertEqual(self.explore("--junitxml=report.xml", status=1), {"paging ListObjectsV2 shop.names": 1})
+        self.assertEqual(failures_in(self.folder / "report.xml"), ["paging ListObjectsV2 shop.names"])
         self.assertNotIn("No longer found", self.output)
 
         self.write("shop.py", SHOP.replace("pass  # save's bug", "raise"))

@@ -11,7 +11,7 @@ import pytest
 from strata_storage.fault_run import chain_of, status_of
 from strata_storage.fault_suite.calls import Call
 from strata_storage.fault_suite.findings import FAILING, family_of
-from strata_storage.fault_suite.origin import Frame
+from strata_storage.fault_suite.origin import Frame, Role
 from strata_storage.fault_suite.plan import Fault
 from strata_storage.fault_suite.rerun import Rerun
 
@@ -28,6 +28,12 @@ def _signature(error: BaseException) -> Signature:
     return type(error), status_of(error)
 
 
+def _code_of(error: BaseException) -> Optional[str]:
+    """As in "AccessDenied", from botocore."""
+    response = getattr(error, "response", None)
+    return response.get("Error", {}).get("Code") if isinstance(response, dict) else None
+
+
 def usual_errors(baseline: Rerun) -> set[Signature]:
     raised = [*baseline.expected, *(call.error for call in baseline.recorder.calls)]
     return {_signature(one) for error in raised for one in chain_of(error)}
@@ -41,6 +47,8 @@ class Blame:
         self._fault = fault
         self._hit = hit
         self._usual = usual
+        # A function beside the test that uses an installed package answers for the errors that it catches.
+        self._lowest_catcher = Role.HELPER if run.tested == Role.LIBRARY else run.tested
         self._errors = [call.error for call in run.recorder.calls
                         if call.error is not None and not run.is_own(call) and self._is_of_fault(call.error)]
 
@@ -58,13 +66,15 @@ class Blame:
         frames = self._frames(self._errors[-1]) if self._errors else []
         if sender is None or all(frame.code is not sender.code for frame in frames):
             return None
-        return frames[0] if frames[0].role == sender.role else None
+        return frames[0] if frames[0].role >= self._lowest_catcher else None
 
     def _reached_test(self, error: BaseException) -> bool:
-        """By pytest.raises, or by the test's own `except` or `finally`."""
+        """By pytest.raises, as a value that it compares, or by the test's own `except` or `finally`."""
         if any(map(self._is_of_fault, [*self._run.expected, *chain_of(error)[1:2]])):
             return True
-        return any(0 < frame.role < self._run.tested for one in self._errors for frame in self._frames(one))
+        if any(code and re.search(rf"['(]{re.escape(code)}[')]", str(error)) for code in map(_code_of, self._errors)):
+            return True
+        return any(0 < frame.role < self._lowest_catcher for one in self._errors for frame in self._frames(one))
 
     def _was_returned(self, error: BaseException, text: str) -> bool:
         """As a status, or as any result of a failed write that the test has seen without another look at storage.

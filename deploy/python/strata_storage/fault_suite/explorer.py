@@ -50,6 +50,8 @@ class Explorer:
         subject = self._subjects[number]
         fault, routes = self._next_fault(subject), subject.candidate.routes
         is_new = self._is_new(subject, fault) if fault else not routes or not routes <= self._seen
+        if self._shared.results.has_project and subject.candidate.body.plain and not routes:
+            is_new = False  # each test's body is a route of its own, and would crowd the project out
         return Rank(subject.wait_of(fault) if fault else Wait.NONE, self._used[number] * (1 if is_new else NEW_WEIGHT),
                     subject.seconds / (0.1 + len(routes - self._seen)), number)
 

@@ -41,6 +41,11 @@ class Finding:
     lines: list[str]  # for the summary
     command: str
     report: str  # with the trace
+    is_plain: bool = False  # whether the test's body sends the request, and handles no error there
+
+    def join(self, other: "Finding") -> None:
+        self.tests = list(dict.fromkeys(self.tests + other.tests))
+        self.is_plain &= other.is_plain
 
 
 @dataclasses.dataclass
@@ -55,6 +60,7 @@ class Results:
     excused: collections.Counter[str] = dataclasses.field(default_factory=collections.Counter)  # by reason
     errors: list[str] = dataclasses.field(default_factory=list)
     seconds: float = 0
+    has_project: bool = False  # whether any test reaches storage through code outside the files of tests
 
     def to_json(self) -> str:
         pairs = {name: list(getattr(self, name).items()) for name in ("findings", "unconfirmed")}
@@ -64,10 +70,11 @@ class Results:
         other = json.loads(text)
         for name in ("findings", "unconfirmed"):
             for cause, members in other[name]:
-                finding = getattr(self, name).setdefault(Cause(*cause), Finding(**members))
-                finding.tests = list(dict.fromkeys(finding.tests + members["tests"]))
+                finding = Finding(**members)
+                getattr(self, name).setdefault(Cause(*cause), finding).join(finding)
         for name in ("tried", "unexplored", "not_tried", "excused"):
             getattr(self, name).update(other[name])
         self.stale += map(Cause._make, other["stale"])
+        self.has_project |= other["has_project"]
         self.errors += other["errors"]
         self.seconds = max(self.seconds, other["seconds"])

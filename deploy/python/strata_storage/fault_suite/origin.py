@@ -26,7 +26,7 @@ class Role(enum.IntEnum):
 
     CARRIER = 0
     TEST = 1  # the test function
-    HELPER = 2  # any other function in a file of tests
+    HELPER = 2  # any other function in a file of tests, and the logic in the test's body
     LIBRARY = 3  # an installed package
     PROJECT = 4
 
@@ -57,10 +57,13 @@ class Frame(NamedTuple):
     code: CodeType
     line: int
 
+    def definitions(self) -> list[Any]:
+        """Those around the line, outer ones first."""
+        return [node for node in _definitions(self.code.co_filename) if node.lineno <= self.line <= node.end_lineno]
+
     def function(self) -> str:
         """As in "shop.Account.credit". From the source, so that it is the same in every version of Python."""
-        names = [node.name for node in _definitions(self.code.co_filename)
-                 if node.lineno <= self.line <= node.end_lineno]
+        names = [node.name for node in self.definitions()]
         return ".".join([self.module, *(names or [self.code.co_name])]).replace(" ", "_")
 
 
@@ -68,6 +71,7 @@ class Roles:
     """The roles of frames while one test runs."""
 
     def __init__(self, item: Any) -> None:
+        self.logic: frozenset[int] = frozenset()  # lines of the test function that count as a helper
         self._name = getattr(item, "originalname", item.name)
         self._root = str(item.config.rootpath) + os.sep
         self._patterns = ["conftest.py", item.path.name, *item.config.getini("python_files")]
@@ -92,7 +96,7 @@ class Roles:
             self._of_file[code.co_filename] = self._role_of_file(code.co_filename, module)
         role = self._of_file[code.co_filename]
         if role == Role.HELPER and code.co_name == self._name:
-            role = Role.TEST
+            role = Role.HELPER if line in self.logic else Role.TEST
         elif role == Role.HELPER and code.co_name.startswith("<"):  # a comprehension or lambda counts as its caller
             role = Role.CARRIER
         return Frame(role, module, code, line or 0)
@@ -103,7 +107,8 @@ class Roles:
             frame = self.frame(raw, line)
             if frame.role != Role.CARRIER:
                 frames.append(frame)
-            if frame.role == Role.TEST or frame.module == "_pytest.runner":
+            is_test = frame.role in (Role.TEST, Role.HELPER) and frame.code.co_name == self._name
+            if is_test or frame.module == "_pytest.runner":
                 break
         return frames
 

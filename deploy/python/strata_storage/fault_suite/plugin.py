@@ -11,13 +11,14 @@ from typing import Any
 import pytest
 
 from strata_storage.fault_limit import Hung, now
-from strata_storage.fault_suite import calls
+from strata_storage.fault_suite import calls, junit
 from strata_storage.fault_suite.accepted import Accepted
 from strata_storage.fault_suite.explorer import Explorer
 from strata_storage.fault_suite.findings import Cause, Finding, Results
 from strata_storage.fault_suite.isolation import Isolation
+from strata_storage.fault_suite.origin import Role
 from strata_storage.fault_suite.subject import Shared
-from strata_storage.fault_suite.summary import counted, findings_text, limits_text
+from strata_storage.fault_suite.summary import counted, findings_text, limits_text, remarks_text
 from strata_storage.fault_suite.survey import MARKED, Candidate, Survey
 from strata_storage.fault_suite.waits import shared_models
 
@@ -32,6 +33,7 @@ class SuitePlugin:
         self._accepts = config.getoption("strata_fault_accept")
         self._accepted = {} if self._only else self._file.tests  # a replay shows its finding in any case
         self._results = Results()
+        self._remarks: dict[Cause, Finding] = {}
         self._has_run = False
         hooks = contextlib.ExitStack()
         config.add_cleanup(hooks.close)
@@ -56,6 +58,7 @@ class SuitePlugin:
 
     def _explore(self, candidates: list[Candidate], isolation: Isolation) -> None:
         began, budget = now(), self._config.getoption("strata_fault_time")
+        self._results.has_project = any(one.tested > Role.HELPER for one in candidates)
         if terminal := self._config.pluginmanager.getplugin("terminalreporter"):
             terminal.write(f"\nstrata: trying faults on {counted(len(candidates), 'test')}, for up to {budget:g} s",
                            flush=True)
@@ -81,7 +84,9 @@ class SuitePlugin:
     def _stale(self) -> list[Cause]:
         return sorted(set(self._results.stale) - self._results.findings.keys())
 
+    @pytest.hookimpl(tryfirst=True)
     def pytest_sessionfinish(self, session: Any) -> None:
+        """First, so that the JUnit file is not yet written."""
         results = self._results
         if hasattr(self._config, "workeroutput"):
             self._config.workeroutput[OF_WORKER] = results.to_json()
@@ -90,6 +95,9 @@ class SuitePlugin:
             return
         if not results.tried and MARKED not in results.unexplored.values():
             results.errors.append("no fault was tried" if results.unexplored else "no test sent a request to Strata")
+        if results.has_project:
+            self._remarks = {cause: finding for cause, finding in self._new().items() if finding.is_plain}
+            results.findings = _without(results.findings, self._remarks)
         if self._accepts:
             try:
                 self._file.write(results.findings, self._stale())
@@ -98,6 +106,9 @@ class SuitePlugin:
                 results.errors.append(f"cannot write {self._file.path}: {error.strerror}")
         if session.exitstatus == pytest.ExitCode.OK and self._fails():
             session.exitstatus = pytest.ExitCode.TESTS_FAILED
+        junit.add_case(self._config, "exploration", "\n".join(results.errors))
+        for cause, finding in sorted(results.findings.items()):
+            junit.add_case(self._config, str(cause), "" if self._accepts or cause in self._accepted else finding.report)
 
     def _fails(self) -> bool:
         return bool(self._results.errors or (self._new() and not self._accepts))
@@ -111,6 +122,7 @@ class SuitePlugin:
         yield from findings_text("Seen once, not confirmed", _without(results.unconfirmed, results.findings), False)
         for cause in self._stale():
             yield f"No longer found, {'and removed from' if self._accepts else 'but still in'} {path}: {cause}"
+        yield from remarks_text(self._remarks, verbose)
         yield from limits_text(results, verbose)
         yield from (f"Error: {error}" for error in results.errors)
         if new:

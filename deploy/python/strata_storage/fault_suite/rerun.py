@@ -7,6 +7,7 @@ from typing import Any, Optional
 
 import pytest
 
+from strata_storage import would_fail_summary
 from strata_storage.fault_limit import Hung, now, time_limit
 from strata_storage.fault_run import Run, status_of
 from strata_storage.fault_search import RunRequest, RunResult
@@ -50,6 +51,8 @@ class Rerun(Run):
             stack.enter_context(wrapped("unittest.case", "_AssertRaisesContext.__exit__", self._assert_raises))
             stack.enter_context(wrapped("strata_storage.control", "Control.call", self._control_call))
             result = super().make()
+        if would_fail := plugins.getplugin(would_fail_summary.PLUGIN):  # the hook that tells it the test is not called
+            would_fail._collect(self._item.nodeid)
         return result
 
     def is_own(self, call: calls.Call) -> bool:

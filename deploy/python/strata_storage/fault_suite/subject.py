@@ -12,6 +12,7 @@ import pytest
 from strata_storage.fault_limit import now
 from strata_storage.fault_search import RunRequest, RunResult
 from strata_storage.fault_suite import blame
+from strata_storage.fault_suite.body import Body
 from strata_storage.fault_suite.calls import Call, calls_of_lines
 from strata_storage.fault_suite.findings import (
     ANY_OPERATION, DELIVERIES, FAILING, REPEATED, STALLS, Cause, Finding, Results, family_of)
@@ -73,6 +74,7 @@ class Subject:
         self._slow: set[object] = set()  # the topics of the runs that were put off
         self.turns: collections.Counter[object] = collections.Counter()  # by topic()
         self._shared = shared
+        self._body = Body()
         self._calls: dict[int, Call] = {}
         self._receiver: Optional[Call] = None
         self._topics: dict[str, tuple[object, ...]] = {}
@@ -88,6 +90,7 @@ class Subject:
             raise OutOfTime
         end = min(deadline, now() + self._limit(QUICK_LIMIT)) if quick else deadline
         run = Rerun(candidate.item, request, candidate.seconds, candidate.tested, end)
+        run.recorder.roles.logic = self._body.handling | self._body.plain
         result = run.make()
         if _timed_out(result) and now() >= deadline:
             raise OutOfTime
@@ -105,6 +108,10 @@ class Subject:
         began = now()
         run, result = self._run_without_fault(afresh=False)
         self.seconds = now() - began
+        seen = sum(not run.is_own(call) for call in run.recorder.calls)
+        if any(self.candidate.body) and result["trace"]["requests"] <= seen:  # else a subprocess is under test
+            self._body = self.candidate.body
+            run, result = self._run_without_fault(afresh=False)
         if not result["trace"]["requests"]:
             raise Unexplorable("they send no request when run again" if self.candidate.routes else ONLY_OWN)
         lines = result["trace"]["lines"]
@@ -171,7 +178,9 @@ class Subject:
         function = frame.function() if frame else self._function()
         family, operation = ("error", ANY_OPERATION) if catcher else (family_of(fault.kind), fault.operation)
         source = f"{os.path.relpath(frame.code.co_filename)}:{frame.line}: " if frame else ""
-        return Cause(family, operation, function), _finding(self.name, source, failure, run.error)
+        finding = _finding(self.name, source, failure, run.error)
+        finding.is_plain = hit is not None and len(hit.callers) == 1 and hit.callers[0].line in self._body.plain
+        return Cause(family, operation, function), finding
 
     def attempt(self, fault: Fault) -> None:
         assert self.plan is not None
@@ -194,8 +203,7 @@ class Subject:
         if found := self._failure(fault, run, result):
             cause, finding = found
             if cause in results.findings or cause in self._shared.accepted:
-                known = results.findings.setdefault(cause, finding)
-                known.tests = list(dict.fromkeys([*known.tests, self.name]))
+                results.findings.setdefault(cause, finding).join(finding)
             else:
                 self._confirm(fault, cause, finding, hung=_timed_out(result))
 

@@ -21,6 +21,14 @@ def findings_text(label: str, findings: Mapping[Cause, Finding], in_full: bool) 
         yield ""
 
 
+def remarks_text(remarks: Mapping[Cause, Finding], in_full: bool) -> Iterator[str]:
+    if in_full:
+        yield from findings_text("Remark", remarks, False)
+    elif remarks:
+        yield f"No finding: {counted(len(remarks), 'remark')} on requests that tests send themselves (-v shows all)"
+        yield from (f"  {cause}" for cause in sorted(remarks)[:NAMES_MAX])
+
+
 def limits_text(results: Results, in_full: bool) -> Iterator[str]:
     """What the findings do not cover."""
     for reason, count in sorted(results.excused.items()):

@@ -11,11 +11,12 @@ import pytest
 from strata_storage.fault_limit import now
 from strata_storage.fault_marker import MARKER
 from strata_storage.fault_run import around_body, forget_last_run
+from strata_storage.fault_suite.body import Body, body_of
 from strata_storage.fault_suite.calls import STORAGE_SERVICES, Recorder, calls_of_lines
 from strata_storage.fault_suite.origin import Role
 from strata_storage.fault_suite.trials import Trace, Trials
 
-ONLY_OWN = f"only the test itself sends requests (the marker {MARKER} explores those)"
+ONLY_OWN = "only their fixtures and checks send requests"
 MARKED = "they have the marker, and so a search of their own"
 RAN_ON_MOTO = ("strata_moto_need", "strata_moto_failure")  # properties of reports
 ELSEWHERE = "their requests go to a stub, or to a server that another process has started"
@@ -30,6 +31,7 @@ class Candidate:
     routes: set[tuple[object, ...]]  # of the calls of the code under test
     trace: Trace  # with the requests of its fixtures
     seconds: float
+    body: Body
 
 
 class Survey:
@@ -102,14 +104,16 @@ class Survey:
             return
         if not trace["requests"] and all(call.service not in STORAGE_SERVICES for call in recorder.calls):
             return
-        sent = calls_of_lines(trace["lines"], recorder.calls).values()
-        calls = [call for call in sent if call.in_body]
+        sent = calls_of_lines(trace["lines"], recorder.calls)
+        requests = [(line, call) for line in trace["lines"] if (call := sent.get(line["number"])) and call.in_body]
+        calls = [call for _, call in requests]
         tested = max([Role.HELPER, *(call.role for call in calls)])
         routes = {call.route() for call in calls if call.role in (tested, Role.CARRIER)}
+        body = body_of(requests) if tested == Role.HELPER else Body()
         if why := self._why_not(item, trace):
             self._unexplored[item.nodeid] = why
-        elif routes or len(sent) < trace["requests"]:  # the others may be a subprocess's
+        elif routes or any(body) or len(sent) < trace["requests"]:  # the others may be a subprocess's
             forget_last_run(item)
-            self.candidates.append(Candidate(item, tested, routes, trace, sum(self._seconds)))
+            self.candidates.append(Candidate(item, tested, routes, trace, sum(self._seconds), body))
         elif calls:
             self._unexplored[item.nodeid] = ONLY_OWN
