@@ -61,6 +61,19 @@ MODELS = """
             (tmp_path / f"own{number}/1/service-2.json").write_text("{}")
             assert botocore.loaders.Loader([str(tmp_path)]).load_service_model(f"own{number}", "service-2") == {}
 """
+# Stands in for aiomoto, which checks the class of its mock and forbids aiobotocore's connections.
+AIOMOTO = {"context.py": "from moto import mock_aws as moto_mock_aws\nfrom moto.core.models import MockAWS",
+           "patches/core.py": "class CorePatcher:\n    def start(self): raise ConnectionError"}
+WITH_AIOMOTO = f"""
+    def test_aiomoto(tmp_path, monkeypatch):
+        (tmp_path / "aiomoto/patches").mkdir(parents=True)
+        for name, text in {AIOMOTO}.items():
+            (tmp_path / "aiomoto" / name).write_text(text)
+        monkeypatch.syspath_prepend(tmp_path)
+        import aiomoto.context, aiomoto.patches.core
+        assert isinstance(aiomoto.context.moto_mock_aws(), aiomoto.context.MockAWS)
+        aiomoto.patches.core.CorePatcher().start()
+"""
 
 
 def results(files, options):
@@ -70,7 +83,8 @@ def results(files, options):
 
 class MoreClients(unittest.TestCase):
     def test_they_work_on_strata(self):
-        found = results({"test_suite.py": SUITE, "test_models.py": MODELS}, "--strata-moto --strata-moto-fallback=none")
+        found = results({"test_suite.py": SUITE, "test_models.py": MODELS, "test_aiomoto.py": WITH_AIOMOTO},
+                        "--strata-moto --strata-moto-fallback=none")
         self.assertEqual(set(found.values()), {"passed"}, found)
 
     def test_they_fail_on_moto(self):

@@ -236,6 +236,17 @@ class AiobotocorePatches(Mocked):
         with mock.patch("aiobotocore.endpoint.convert_to_response_dict", patch):
             self.round_trip(lambda response, **_: self.assertIsInstance(response[0].content, bytes))
 
+    def test_a_synchronous_check_of_dynamodbs_crc(self):
+        async def tables():
+            async with aio_session.get_session().create_client("dynamodb", "us-east-1") as aio:
+                return (await aio.list_tables())["TableNames"]
+
+        def check(checker, attempt, response):
+            response[0].raw.raw_headers = ()  # only moto's response allows this
+
+        with mock.patch("aiobotocore.retryhandler.AioCRC32Checker._check_response", check):
+            self.assertEqual(asyncio.run(tables()), [])
+
     def test_synchronous_uploads(self):
         wrapper = sys.modules["aiobotocore.httpchecksum"].AioAwsChunkedWrapper
         for name in ("_make_chunk", "read"):

@@ -11,6 +11,7 @@ from collections.abc import Generator
 from typing import Any
 
 ENDPOINT, CHECKSUM, RESPONSE = "aiobotocore.endpoint", "aiobotocore.httpchecksum", "aiobotocore.response"
+RETRIES = "aiobotocore.retryhandler"
 
 MARK = "_strata_is_real"  # an attribute of the responses that came over a connection
 
@@ -53,6 +54,16 @@ def _bypass_conversion(module: Any) -> None:
     module.convert_to_response_dict = convert
 
 
+def _bypass_crc_check(checker_class: Any) -> None:
+    patch = checker_class._check_response
+
+    def check(self: Any, attempt_number: int, response: Any) -> Any:
+        chosen = _unpatched(RETRIES).AioCRC32Checker._check_response if getattr(response[0], MARK, False) else patch
+        return chosen(self, attempt_number, response)
+
+    checker_class._check_response = check
+
+
 def _mend_read(body_class: Any) -> None:
     """A patch of read() may be the test's own fault, so it runs. One for moto returns a coroutine instead of bytes."""
     patch = body_class.read
@@ -83,3 +94,6 @@ def after_send(response: Any) -> None:
         _bypass_conversion(endpoint)
     if _is_patch(bodies.StreamingBody.read, bodies):
         _mend_read(bodies.StreamingBody)
+    retries = sys.modules.get(RETRIES)
+    if retries and _is_patch(retries.AioCRC32Checker._check_response, retries):
+        _bypass_crc_check(retries.AioCRC32Checker)

@@ -93,6 +93,12 @@ class MockAWS:
             self.stop(remove_data)
 
 
+class SubstituteMock(MockAWS):
+    """Unlike the one that a suite imports from this package, it takes what moto takes under --strata-moto."""
+
+    _is_substitute = True
+
+
 @overload
 def mock_aws(func: Decorated, config: Optional[Config] = None) -> Decorated:
     ...

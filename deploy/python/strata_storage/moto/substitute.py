@@ -12,7 +12,8 @@ from collections.abc import Iterator
 from typing import Any
 from unittest import mock
 
-from strata_storage.moto import DEFAULT_ACCOUNT_ID, MockAWS, ThreadedMotoServer, mode, original, server
+from strata_storage.moto import DEFAULT_ACCOUNT_ID, ThreadedMotoServer, mode, original, server
+from strata_storage.moto.mock import SubstituteMock
 from strata_storage.patches import wrapped
 from strata_storage.scratch import scratch_folder
 
@@ -20,14 +21,13 @@ PROGRAM = "strata_storage.moto"
 Modules = dict[str, dict[str, Any]]
 
 
-class SubstituteMock(MockAWS):
-    """Unlike the one that a suite imports from this package, it takes what moto takes."""
-
-    _is_substitute = True
-
-
 def mock_aws(func: Any = None, config: Any = None) -> Any:
     return SubstituteMock(config) if func is None else SubstituteMock(config)(func)
+
+
+def _mock_for_aiomoto(_: Any, /, **keywords: Any) -> Any:
+    vars(sys.modules["aiomoto.context"])["MockAWS"] = SubstituteMock  # it checks the class
+    return mock_aws(**keywords)
 
 
 def _already_patched(client: Any) -> None:
@@ -95,4 +95,7 @@ def substituted() -> Iterator[None]:
             undo.enter_context(mock.patch.multiple(importlib.import_module(name), create=True, **members))
         _add_program(undo)
         undo.enter_context(wrapped("subprocess", "Popen.__init__", _start_process))
+        undo.enter_context(wrapped("aiomoto.context", "moto_mock_aws", _mock_for_aiomoto, optional=True))
+        # Its patches of aiobotocore forbid every connection.
+        undo.enter_context(wrapped("aiomoto.patches.core", "CorePatcher.start", lambda *_: None, optional=True))
         yield
