@@ -109,7 +109,8 @@ Status waive(Error refusal, std::string_view what) {
 std::string_view advice_for(const Error& error) noexcept {
   if (!is_on() || error.find(kWaivable) == nullptr) return {};
   return "AWS refuses this, but moto takes it. To make Strata take it, set MOTO_STRATA_LENIENT=1, "
-         "or import mock_aws from moto and run pytest --strata-moto.";
+         "or import mock_aws from moto and run pytest --strata-moto. Neither works with "
+         "--strata-moto-strict.";
 }
 
 }  // namespace strata::moto_mode

@@ -19,8 +19,8 @@ LIBRARIES = (ROOT / "build/moto", ROOT / "build/aiobotocore")
 NEEDS = (HERE / "moto_needs.py").read_text()
 PRELUDE = """
 import contextlib, os, re, socket, subprocess, unittest
-import boto3, mock_cloud, pytest
-from strata_storage.moto import NeedsMoto, ThreadedMotoServer, emulator, mock_aws
+import boto3, mock_cloud, moto, pytest
+from strata_storage.moto import NeedsMoto, ThreadedMotoServer, emulator, mock_aws, prepared_state
 
 session = boto3.Session("any", "keys", region_name="us-east-1")
 s3, sqs = map(session.client, ("s3", "sqs"))
@@ -115,11 +115,11 @@ CHOICES = """
     def test_need_by_hand():
         assert not on_strata()
 
-    @mock_aws
+    @moto.mock_aws
     def test_failure_without_a_need():
         assert not on_strata()
 
-    @mock_aws
+    @moto.mock_aws
     def test_red_on_both():
         assert on_strata() is None
 
@@ -141,6 +141,58 @@ CHOICES = """
     def test_red_with_a_fault_after_the_need():
         need()
         emulator().fault("error", error="AccessDenied")
+"""
+NOT_RESCUED = """
+    runs = []
+
+    @mock_aws
+    def test_red_name_under_the_imported_mock():
+        s3.create_bucket(Bucket="a_b")
+
+    @mock_aws
+    def test_red_result_under_the_imported_mock():
+        assert not on_strata()
+
+    @moto.mock_aws
+    def test_red_only_the_first_time():
+        runs.append(buckets())
+        assert len(runs) > 1
+"""
+NAME_AFTER_A_NEED = """
+    @%s
+    def test_red_name_after_a_need():
+        with contextlib.suppress(Exception):
+            need()
+        s3.create_bucket(Bucket="a_b")
+"""
+REJECTED = """
+    @moto.mock_aws
+    def test_failure_for_a_long_key():
+        s3.create_bucket(Bucket="photos")
+        s3.put_object(Bucket="photos", Key="k" * 1025)
+
+    @moto.mock_aws
+    def test_failure_after_an_expected_error():
+        pytest.raises(Exception, s3.create_bucket, Bucket="x").match("InvalidBucketName")
+        assert not on_strata()
+"""
+PREPARED = """
+    @pytest.fixture(scope="module")
+    def loaded():
+        with prepared_state(lambda _: s3.create_bucket(Bucket="my_photos")):
+            yield
+
+    @moto.mock_aws
+    def test_red_with_the_data(loaded):
+        assert not buckets()
+
+    @moto.mock_aws
+    def test_red_need_in_the_block():
+        need()
+
+    @moto.mock_aws
+    def test_strata_has_the_data(loaded):
+        assert buckets() == {"my_photos"}
 """
 PROGRAM = """
     @pytest.fixture(scope="session")
@@ -171,7 +223,6 @@ SWALLOWED = """
             need()
 """
 WITHOUT_OPTION = """
-    import moto
     from moto.core import enable_iam_authentication
 
     def test_strata_raises_at_the_call_and_at_the_end():
@@ -248,6 +299,21 @@ class Fallback(unittest.TestCase):
         self.end_as_named([CHOICES], "--strata-moto -p xdist.plugin -n 1")
         self.assertIn("5 tests ran on moto", self.output)
         self.assertIn("assert True is None", self.output, "of two failures, Strata's is shown")
+
+    def test_moto_does_not_mend_what_should_fail(self):
+        self.end_as_named([NOT_RESCUED, NAME_AFTER_A_NEED % "mock_aws"], "--strata-moto")
+
+    def test_a_strict_run_keeps_its_failures(self):
+        self.end_as_named([REJECTED.replace("test_failure", "test_red"), NAME_AFTER_A_NEED % "moto.mock_aws"],
+                          "--strata-moto --strata-moto-strict --strata-moto-fallback=all")
+
+    def test_a_refusal_that_moto_mends_would_fail_on_aws(self):
+        self.end_as_named([REJECTED], "--strata-moto")
+        self.assertRegex(self.output, r"1 thing would fail on AWS =+\nPutObject, .*KeyTooLong.*\n.*a_long_key\n")
+
+    def test_a_prepared_state_stays_on_strata(self):
+        self.end_as_named([PREPARED, SWALLOWED.replace("test_red", "test_need_afterwards")], "--strata-moto")
+        self.assertRegex(self.output, "lacks FIFO.*saved states")
 
     def test_moto_server_follows(self):
         self.end_as_named([PROGRAM], "--strata-moto")

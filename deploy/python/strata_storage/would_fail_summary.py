@@ -14,6 +14,7 @@ from strata_storage.scratch import scratch_folder
 
 STRICT_OPTION = "--strata-moto-strict"
 PLUGIN = OF_WORKER = "strata_would_fail"  # also the key under which a worker of pytest-xdist hands its list over
+PROPERTY = "strata_moto_would_fail"  # of the reports of a test that Strata refused and moto passed
 NO_TEST = "(outside any test)"
 THINGS_SHOWN, TESTS_SHOWN = 20, 3  # without -v
 
@@ -36,6 +37,11 @@ class WouldFailSummary:
         self._collect(NO_TEST)
         yield
         self._collect(item.nodeid)
+
+    def pytest_runtest_logreport(self, report: Any) -> None:
+        for name, thing in getattr(report, "user_properties", ()):
+            if name == PROPERTY:
+                self._tests[thing].add(report.nodeid)
 
     @pytest.hookimpl(trylast=True)
     def pytest_sessionfinish(self, session: Any) -> None:
@@ -62,7 +68,7 @@ class WouldFailSummary:
                 write(f"  and {len(tests) - TESTS_SHOWN} more (-v lists all)")
         if not is_whole and count > THINGS_SHOWN:
             write(f"and {count - THINGS_SHOWN} more (-v lists all)")
-        write(f"Strata took what moto takes. Add {STRICT_OPTION} to refuse it as AWS does.")
+        write(f"moto takes these requests. Add {STRICT_OPTION} to refuse them as AWS does.")
 
 
 def pytest_addoption(parser: Any) -> None:

@@ -7,5 +7,4 @@ from strata_storage.moto.server import ThreadedMotoServer
 from strata_storage.moto.states import prepared_state
 
 __all__ = ["DEFAULT_ACCOUNT_ID", "MockAWS", "NeedsMoto", "ServiceNotAvailable", "ThreadedMotoServer", "emulator",
-           "mock_aws",
-           "prepared_state"]
+           "mock_aws", "prepared_state"]

@@ -11,7 +11,7 @@ from collections.abc import Iterator
 from typing import Any, Optional
 
 from strata_storage.emulator import Emulator
-from strata_storage.moto import backends, fake_clocks
+from strata_storage.moto import backends, fake_clocks, notes
 
 LENIENT_VARIABLE = "MOTO_STRATA_LENIENT"
 REPORT_VARIABLE = "MOTO_STRATA_REPORT"  # hands the report to a moto_server that the suite starts
@@ -68,11 +68,13 @@ def _part_bytes_min() -> Optional[int]:
 def update() -> None:
     """Call it before each request. It calls the server only after a change."""
     global _sender
-    server = backends.emulator()
+    server, is_lenient = backends.emulator(), _is_lenient()
+    if not is_lenient:
+        notes.put(notes.Note.STRICT)
     with _lock:
         if _sender is None or _sender.server is not server:
             _sender = _Sender(server)
-        _sender.send({"lenient": _is_lenient(), "report": _report, "part_bytes_min": _part_bytes_min(),
+        _sender.send({"lenient": is_lenient, "report": _report, "part_bytes_min": _part_bytes_min(),
                       **fake_clocks.read()._asdict()})
 
 

@@ -31,6 +31,8 @@ class Note(enum.IntEnum):
     ERASED = 9
     INHERITED = 10  # it made a request before it erased the data
     WROTE = 11  # since the data was last erased
+    STRICT = 12  # the server did not take what only moto takes
+    REJECTED = 13  # the last request that broke a rule of AWS's: "STATUS CODE OPERATION"
 
 
 NEEDS = (Note.WRONG, Note.REFUSED, Note.DIFFERS)

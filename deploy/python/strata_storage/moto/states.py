@@ -5,7 +5,8 @@ from collections.abc import Iterator
 
 from strata_storage import prepared
 from strata_storage.moto import backends
-from strata_storage.moto.mock import MockAWS
+from strata_storage.moto.fallback import own_features
+from strata_storage.moto.mock import SubstituteMock
 
 
 @contextlib.contextmanager
@@ -15,7 +16,8 @@ def prepared_state(source: prepared.Source) -> Iterator[None]:
 
     moto's own services are not in a state, so the function may not call them."""
     emulator, services = backends.emulator(), backends.strata_services()
-    mock = MockAWS({"core": {"service_whitelist": services}})
+    own_features.use("saved states")
+    mock = SubstituteMock({"core": {"service_whitelist": services}})  # the data may have moto's bucket names
     mock.start()
     try:
         name = prepared.load(emulator, source)

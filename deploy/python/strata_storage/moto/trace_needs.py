@@ -12,6 +12,8 @@ from strata_storage.moto.notes import Note
 
 ANSWER_SECONDS = 5
 READS = ("Get", "Head", "List", "Describe")  # how the operations begin that change nothing
+REJECTIONS = (400, 403, 405, 409, 411, 412, 416)
+MISSING = ("NonExistentQueue", "DoesNotExist", "NotFound")  # no rejection, like 404: the data may be on moto
 
 
 @dataclasses.dataclass
@@ -39,6 +41,8 @@ def _examine(record: dict[str, Any]) -> None:
         notes.put_first(Note.NEEDS_STRATA, "address, which a client has kept")
     elif record["status"] == 501 or record["error"] == "InvalidAction":
         needs.note(Note.REFUSED, f"Strata does not implement this call of {api} {operation}".removesuffix(" unknown"))
+    elif record["status"] in REJECTIONS and record["error"] and not record["error"].endswith(MISSING):
+        notes.put(Note.REJECTED, f"{record['status']} {record['error']} {operation}")
     elif record.get("ignored"):
         needs.note(Note.DIFFERS, f"Strata ignores {record['ignored'][0]} of {api} {operation}")
 

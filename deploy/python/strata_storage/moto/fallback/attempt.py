@@ -1,11 +1,12 @@
 """One run of a test, whose reports are held back until it is known to be the one that counts."""
 
 import contextlib
+import re
 import sys
 from collections.abc import Iterator
 from typing import Any
 
-from strata_storage.moto import backends, notes
+from strata_storage.moto import backends, mode, notes
 from strata_storage.moto.notes import Note
 from strata_storage.patches import wrapped
 
@@ -91,6 +92,19 @@ class Attempt:
                 text = crash.message if crash else str(report.longrepr)
                 return text.strip().partition("\n")[0][:MESSAGE_CHARACTERS_MAX] or "no message"
         return ""
+
+    def rejection(self) -> str:
+        """The request that AWS would refuse too, if the failure names its error. A test may have expected others."""
+        if not self.noted(Note.REJECTED):
+            return ""
+        status, code, operation = self.noted(Note.REJECTED).split(" ", 2)
+        traces = "\n".join(report.longreprtext for report in self.reports() if report.failed)
+        messages = "\n".join([self.failure(), *re.findall(r"(?m)^E .*", traces)])
+        # What Strata lacks is refused with the same codes, but without the advice to be lenient.
+        if (self.noted(Note.WRONG) or self.noted(Note.REFUSED)) and mode.LENIENT_VARIABLE not in messages:
+            return ""
+        is_named = re.search(rf"\b({status}|{re.escape(code)})\b", messages)
+        return f"{operation}, which Strata refuses with {code}" if is_named else ""
 
     def passed(self) -> bool:
         return not self.failure() and any(report.when == "call" and report.passed for report in self.reports())

@@ -15,7 +15,7 @@ FEATURES = {"faults": "faults", "profiles": "profiles", "requests": "trace", "cl
             "states": "saved states", "watches": "events", "reset": "reset"}
 
 
-def _use(feature: str) -> None:
+def use(feature: str) -> None:
     backends.read_trace()  # the call may clear it
     notes.put_first(Note.NEEDS_STRATA, feature)
     if notes.get(Note.ON_MOTO):
@@ -25,13 +25,13 @@ def _use(feature: str) -> None:
 def _call(call: Any, control: Any, /, method: str, path: str, *arguments: Any, **keywords: Any) -> Any:
     feature = FEATURES.get(path.partition("/")[0])
     if feature and control is getattr(backends._emulator, "_control", None) and _is_from_test():
-        _use(feature)
+        use(feature)
     return call(control, method, path, *arguments, **keywords)
 
 
 def _run(run: Any, server: Any, /, *arguments: str) -> Any:
     if server is backends._emulator and _is_from_test():
-        _use("commands")
+        use("commands")
     return run(server, *arguments)
 
 

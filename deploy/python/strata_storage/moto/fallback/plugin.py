@@ -15,6 +15,7 @@ from strata_storage.moto.fallback.shared_data import SharedData, file_of
 from strata_storage.moto.notes import Note
 from strata_storage.moto_option import MARKER
 from strata_storage.patches import wrapped
+from strata_storage.would_fail_summary import PROPERTY as WOULD_FAIL
 
 # These keep the time linear in the number of tests.
 REPEATS_PER_FILE_MAX = 30  # of earlier tests; after more, the rest of the file stays on moto
@@ -97,6 +98,8 @@ class Fallback:
             return "it uses Strata's faults"
         if feature := self._data.noted_by_fixtures(item).get(Note.NEEDS_STRATA):
             return f"it uses Strata's {feature}"
+        if getattr(backends._emulator, "reset_state", None):
+            return "it uses Strata's saved states"
         if not original.is_installed():
             return "moto 5 is not installed"
         if int(pytest.__version__.partition(".")[0]) < 7:
@@ -119,7 +122,11 @@ class Fallback:
     def _moves(self, attempt: Attempt) -> bool:
         if not attempt.may_move or attempt.noted(Note.NEEDS_STRATA):
             return False
-        is_suspect = self._misses_data(attempt) or (self._mode == "all" and attempt.noted(Note.USED_STRATA))
+        is_strict = attempt.noted(Note.STRICT)
+        if is_strict and attempt.rejection():
+            return False
+        moves_failures = self._mode == "all" and not is_strict
+        is_suspect = self._misses_data(attempt) or (moves_failures and attempt.noted(Note.USED_STRATA))
         return bool(attempt.need() or (is_suspect and attempt.failure()))
 
     def _misses_data(self, attempt: Attempt) -> bool:
@@ -139,13 +146,17 @@ class Fallback:
     def _settle(self, first: Attempt, following: Any, reason: str) -> Attempt:
         """Makes the further attempts, and returns the one to report."""
         item, last, name = first.item, first, summary.NEED
-        if self._moves(first):
-            reason = first.need()
-            if not reason:
-                gap = "without the data of earlier tests: " if self._misses_data(first) else ""
-                name, reason = summary.FAILURE, gap + first.failure()
-            last = self._again(first, following, to_moto=True)
-        elif self._kept_fixtures:  # another plugin has repeated it with success, or its tear-down has used Strata's
+        if self._moves(first) and not first.need():
+            gap = "without the data of earlier tests: " if self._misses_data(first) else ""
+            name, reason = summary.FAILURE, gap + first.failure()
+            # A test that any second run mends would pass on moto too.
+            last = self._again(first, following, to_moto=False, may_move=True)
+            if not last.failure():
+                first.fail(f"{first.failure()}\nA second run on Strata did not fail, so the test did not run on moto.")
+        if self._moves(last) and (last is first or last.failure()):
+            reason = first.need() or reason
+            last = self._again(last, following, to_moto=True)
+        elif self._kept_fixtures:  # it was repeated with success, or its tear-down has used Strata's
             with contextlib.suppress(Exception):
                 item.session._setupstate.teardown_exact(following)
         feature = last.noted(Note.NEEDS_STRATA)
@@ -159,6 +170,8 @@ class Fallback:
         reported = first if name == summary.FAILURE and not (last.on_moto and last.passed()) else last
         if reported.on_moto:
             reported.add_property(name, reason)
+            if reported.passed() and first.rejection():
+                reported.add_property(WOULD_FAIL, first.rejection() + "; the test passed only on moto")
         else:
             self._fail_for_need(reported, feature)
         if reported.passed() and self._misses_data(reported):
@@ -171,6 +184,8 @@ class Fallback:
         is_for_strata = feature or _marked(attempt.item) == "strata"
         need = attempt.noted(Note.WRONG) or ("" if is_for_strata else attempt.noted(Note.REFUSED))
         obstacle = f"it uses Strata's {feature}" if feature else self._obstacle(attempt.item)
+        if not obstacle and attempt.rejection():
+            return
         if need or (attempt.need() and attempt.failure() and not is_for_strata):
             attempt.fail(f"NeedsMoto: {need or attempt.need()}. The test did not run on moto, since {obstacle}.")
 
@@ -186,18 +201,19 @@ class Fallback:
         finally:
             self._attempt = None
 
-    def _run(self, item: Any, following: Any) -> Attempt:
-        with self._running(Attempt(item)) as attempt:
+    def _run(self, item: Any, following: Any, may_move: bool = False) -> Attempt:
+        with self._running(Attempt(item, may_move=may_move)) as attempt:
             item.config.hook.pytest_runtest_protocol(item=item, nextitem=following)
         return attempt
 
-    def _again(self, before: Attempt, following: Any, to_moto: bool, all_files: bool = False) -> Attempt:
+    def _again(self, before: Attempt, following: Any, to_moto: bool, all_files: bool = False,
+               may_move: bool = False) -> Attempt:
         if before.failure():
             self._leftovers.abandon()
         if before.noted(Note.ERASED) and not before.noted(Note.INHERITED):
             self._data.writers.clear()
         self._switch(before.item, to_moto, all_files)
-        return self._run(before.item, following)
+        return self._run(before.item, following, may_move)
 
     def _switch(self, item: Any, to_moto: bool, all_files: bool = False) -> None:
         earlier = [writer.item for writer in self._data.writers

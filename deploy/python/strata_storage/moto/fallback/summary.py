@@ -7,7 +7,7 @@ NEED = "strata_moto_need"
 FAILURE = "strata_moto_failure"
 GAP = "strata_moto_gap"
 
-HEADINGS = {NEED: "These need moto:",
+HEADINGS = {NEED: "These need moto, where nothing is checked against AWS's rules:",
             FAILURE: "These FAILED on Strata and passed on moto. They may fail on AWS; "
                      "--strata-moto-fallback=needs shows the failures:",
             GAP: "These passed without some data of earlier tests:"}
