@@ -76,10 +76,10 @@ Status ServerStates::remove(const std::string& name) {
 }
 
 // Requests are still served while this waits: a subscriber may need them to answer a post.
-Status ServerStates::without_background_work(const Task& task) {
+Status ServerStates::without_background_work(Posts posts, const Task& task) {
   services_.disk_apis->pause_deferred_work();
   Status done = services_.scheduler->between_steps(
-      kWorkerStepTimeout, [&] { return services_.queues->pause_for(task); });
+      kWorkerStepTimeout, [&] { return services_.queues->pause_for(posts, task); });
   services_.disk_apis->resume_deferred_work();
   return done;
 }
@@ -92,7 +92,7 @@ Status ServerStates::save(const routes::StateRequest& request) {
   const Task task = [&] {
     return dispatcher_.pause_for([&] { return save_without_requests(request.name); });
   };
-  const Status saved = without_background_work(task);
+  const Status saved = without_background_work(Posts::kAwait, task);
   dispatcher_.recount();
   free_unused_volume_data(services_);
   if (!saved.ok()) return saved.error();
@@ -144,7 +144,7 @@ Status ServerStates::restore(const routes::StateRequest& request) {
     if (done.ok()) return {};
     return done.error().with_context("the restore is not complete; ask for it again, or reset");
   };
-  return without_background_work([&] { return reset_.without_clients(replace); });
+  return without_background_work(Posts::kCancel, [&] { return reset_.without_clients(replace); });
 }
 
 bool ServerStates::finish_restore() {

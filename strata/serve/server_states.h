@@ -26,6 +26,7 @@ class ServerStates {
 
  private:
   using Task = ServerReset::Task;
+  using Posts = queues::Service::Posts;
   using Action = Status (ServerStates::*)(const routes::StateRequest&);
 
   // Runs save() or restore() under the guards, and describes the state.
@@ -33,7 +34,7 @@ class ServerStates {
                                                gateway::Channel channel);
   [[nodiscard]] Result<routes::SavedStateList> list();
   [[nodiscard]] Status remove(const std::string& name);
-  [[nodiscard]] Status without_background_work(const Task& task);
+  [[nodiscard]] Status without_background_work(Posts posts, const Task& task);
 
   [[nodiscard]] Status save(const routes::StateRequest& request);
   [[nodiscard]] Status wait_until_settled();

@@ -1,6 +1,8 @@
 """`strata state`: its guards and files, and the queues, events, rules and settings in a state."""
 
 import os
+import socket
+import time
 import unittest
 
 from botocore.exceptions import ClientError
@@ -115,6 +117,19 @@ class Contents(StateCase):
             for receiver, text in ((hook, b"pending"), (subscriber, b"SubscriptionConfirmation")):
                 self.assertIn(text, next(one.body for one in iter(receiver.next, None) if one.status == 200))
             self.restore()
+
+    def test_a_restore_does_not_wait_for_a_silent_subscriber(self):
+        self.start()
+        self.save()
+        silent = self.enterContext(socket.create_server(("127.0.0.1", 0)))
+        silent.settimeout(30)
+        sns = client(self.server, "sns")
+        sns.subscribe(TopicArn=sns.create_topic(Name="news")["TopicArn"], Protocol="http",
+                      Endpoint="http://%s:%d/" % silent.getsockname())
+        self.enterContext(silent.accept()[0])
+        began = time.monotonic()
+        self.restore()
+        self.assertLess(time.monotonic() - began, 10)  # a post is given up after 15 seconds
 
     def test_rules_profiles_and_workers(self):
         self.start()

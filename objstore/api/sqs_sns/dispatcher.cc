@@ -74,7 +74,7 @@ void Dispatcher::stop() {
   is_empty.wait();
 }
 
-void Dispatcher::pause() {
+void Dispatcher::pause(bool cancel_posts) {
   const auto empty = std::make_shared<std::promise<void>>();
   const std::future<void> is_empty = empty->get_future();
   thread_->loop().post([this, empty] {
@@ -83,7 +83,9 @@ void Dispatcher::pause() {
     end_rests();
     signal_when_empty(tasks_, empty);
   });
+  if (cancel_posts) http_client_.cancel(posts_cancelled_);
   is_empty.wait();
+  posts_cancelled_ = false;
 }
 
 void Dispatcher::resume() {
@@ -235,6 +237,7 @@ async::Task<Result<bool>> Dispatcher::post_some(Subscriber subscriber, std::stri
   for (const Received& one : taken) {
     http_client::Request request =
         post_request(subscriber.endpoint, one.message.system, one.message.body);
+    request.cancelled = &posts_cancelled_;
     in_flight.push_back(http_client_.deliver(std::move(request)));
   }
   const std::vector<Status> outcomes = co_await async::when_all(std::move(in_flight));

@@ -36,8 +36,8 @@ class Dispatcher {
   // Makes the next periodic scan visit all queues, as the first does.
   void scan_all_next() { scan_all_ = true; }
   // pause() blocks until the steps and posts under way have ended. resume() begins a scan of all
-  // queues, which finds the work that was put aside.
-  void pause();
+  // queues, which finds the work that was put aside. A cancelled post counts as failed.
+  void pause(bool cancel_posts);
   void resume();
 
  private:
@@ -59,6 +59,7 @@ class Dispatcher {
   [[nodiscard]] bool is_halted() const REQUIRES(on_loop_) { return paused_ || tasks_.closed(); }
 
   const Deps& deps_;
+  std::atomic<bool> posts_cancelled_{false};
   http_client::HttpClient http_client_;  // its own, so that dead subscribers hold up no webhook
   async::KeyMutex moving_{4};            // bounds the memory of move tasks
   bool running_ = false;

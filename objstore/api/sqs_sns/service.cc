@@ -109,8 +109,8 @@ async::Task<Status> Service::wipe() {
   co_return Status();
 }
 
-Status Service::pause_for(const std::function<Status()>& task) {
-  impl_->dispatcher.pause();
+Status Service::pause_for(Posts posts, const std::function<Status()>& task) {
+  impl_->dispatcher.pause(posts == Posts::kCancel);
   Status done = task();
   impl_->dispatcher.resume();
   return done;

@@ -74,8 +74,9 @@ class Service {
   void end_long_polls();
   // Removes every queue and topic. The space of their messages is freed in the background.
   [[nodiscard]] async::Task<Status> wipe();
+  enum class Posts : uint8_t { kAwait, kCancel };  // those on their way to subscribers
   // Calls `task` while no background work runs. Blocks; one call at a time.
-  [[nodiscard]] Status pause_for(const std::function<Status()>& task);
+  [[nodiscard]] Status pause_for(Posts posts, const std::function<Status()>& task);
   // Drops what is remembered of the rows, after they were replaced.
   [[nodiscard]] async::Task<Status> forget_rows();
   // Starts the background work. Call it once, after the server has started.
