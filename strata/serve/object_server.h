@@ -80,6 +80,8 @@ class ObjectServer {
   // other recreates the configured buckets.
   [[nodiscard]] Status wipe(async::LoopThreads& loops, bool with_keys);
   [[nodiscard]] Status make_buckets(const ServeOptions& options, async::LoopThreads& loops);
+  // On drives: makes the commits so far durable, unless the server is temporary.
+  [[nodiscard]] Status flush();
   // kUnsupported on a cluster, and without --testing.
   [[nodiscard]] Result<states::SavedStates*> states();
 
@@ -119,7 +121,6 @@ class ObjectServer {
   [[nodiscard]] Status open_store(const ServeOptions& options, const Deps& deps);
   void open_deliveries(RandomSource& random);
   [[nodiscard]] Status open_states(const ServeOptions& options, const Deps& deps);
-  [[nodiscard]] Status flush();
 
   // In construction order; destroyed in reverse.
   io::SettableClock suite_clock_;

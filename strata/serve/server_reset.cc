@@ -41,8 +41,8 @@ Status ServerReset::recorded(const std::string& state, const Task& task) {
   const std::string begun = io::join_path(options_.data, kResetBegunFile);
   TRY_ASSIGN(const auto file,
              runtime_.files.open(begun, {.write = true, .create = true, .truncate = true}));
-  // The name is not flushed: if a power cut loses it, the next start resets.
-  if (!state.empty()) TRY(file->write_at(0, as_bytes(state + '\n')));
+  // A full disk may refuse the name, and a power cut may lose it. A start then resets instead.
+  if (!state.empty()) (void)file->write_at(0, as_bytes(state + '\n'));
   TRY(runtime_.files.sync_directory(options_.data));
   TRY(task());
   TRY(runtime_.files.remove_file(begun));
@@ -100,7 +100,8 @@ Status ServerReset::wipe_and_set_up(bool with_init) {
 
   TRY(services_.objects->make_buckets(options_, *runtime_.loops));
   TRY(services_.blocks->make_volumes(options_));
-  return with_init ? apply_init(options_.init, true) : Status();
+  if (with_init) TRY(apply_init(options_.init, true));
+  return services_.objects->flush();
 }
 
 Status ServerReset::set_up() {
