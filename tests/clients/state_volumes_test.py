@@ -56,7 +56,7 @@ class Volumes(StateCase):
         ec2.attach_volume(VolumeId=volume, Device="/dev/sdf",
                           InstanceId=own_call(self.server, "RegisterInstance", Name="node"))
         upload = client(self.server, "ebs").start_snapshot(VolumeSize=1)["SnapshotId"]
-        self.save()  # waits for the snapshot
+        self.assertEqual(self.save()["objects"], 0)  # waits for the snapshot, whose chunks do not count
         saved = ec2.describe_volumes()["Volumes"], ec2.describe_snapshots()["Snapshots"]
         self.move_to_a_new_server()
         ec2 = client(self.server, "ec2")

@@ -5,6 +5,7 @@
 
 #include <algorithm>
 #include <map>
+#include <set>
 
 #include "common/base/digest/checksum.h"
 #include "objstore/object/encryption/key_ring.h"
@@ -139,11 +140,14 @@ uint64_t Manifest::memory_bytes() const {
 
 StateInfo Manifest::info(std::string name) const {
   StateInfo counted{.name = std::move(name), .saved_ms = saved_ms};
+  // The rows of buckets sort first. That of the snapshots' hidden bucket is in no state.
+  std::set<std::string, std::less<>> buckets;
   for (const SavedRow& row : rows) {
     const std::optional<object::rows::RowName> parsed = object::rows::parse(row.key);
-    if (parsed && parsed->kind == RowKind::kBucket) ++counted.buckets;
-    if (parsed && parsed->holds_object()) ++counted.objects;
+    if (parsed && parsed->kind == RowKind::kBucket) buckets.emplace(parsed->bucket);
+    if (parsed && parsed->holds_object() && buckets.contains(parsed->bucket)) ++counted.objects;
   }
+  counted.buckets = buckets.size();
   for (const PlacedBlob& blob : blobs) counted.bytes += blob.ref.size_bytes;
   return counted;
 }
