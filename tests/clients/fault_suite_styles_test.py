@@ -164,6 +164,23 @@ class Case(unittest.IsolatedAsyncioTestCase):
         self.assertEqual(found, {"error PutObject test_it.save_all": 1}, self.output)
         self.assertIn("from 1 fault in", self.output)
 
+    def test_a_marked_test_of_a_moto_suite(self):
+        self.write("test_it.py", """
+from moto import mock_aws
+
+@mock_aws
+def test_plain():
+    boto3.client("s3").create_bucket(Bucket="shop")
+    shop.put(boto3.client("s3"), "a")
+
+@pytest.mark.strata_fault_test
+@mock_aws
+def test_marked():
+    boto3.client("s3").create_bucket(Bucket="test_bucket")
+""")
+        self.explore("--strata-fault=denied", status=0)
+        self.assertIn("2 passed", self.output)
+
     def test_code_in_the_tests_file_in_a_subprocess_and_on_another_cloud(self):
         self.write("test_it.py", """
 import subprocess

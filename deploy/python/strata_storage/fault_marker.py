@@ -29,7 +29,7 @@ _calling: set[Any] = set()  # the tests whose function runs; a report made then 
 @pytest.fixture
 def _strata_mock_aws() -> Iterator[Server]:
     moto = sys.modules[MOTO]
-    with moto.mock_aws():
+    with moto.mock.SubstituteMock():  # under --strata-moto, the test's fixtures may use moto's names
         yield moto.emulator()
 
 
@@ -37,8 +37,8 @@ def _is_moto_suite(item: Any) -> bool:
     if not item.config.getoption("strata_moto_implied", False):
         return MOTO in sys.modules
     # --strata-fault-test has imported it for every suite.
-    moto = sys.modules[MOTO]
-    names = {id(one) for one in (moto, moto.mock_aws, moto.ThreadedMotoServer, sys.modules["moto"])}
+    ours, theirs = sys.modules[MOTO], sys.modules["moto"]
+    names = {id(one) for one in (ours, ours.mock_aws, ours.ThreadedMotoServer, theirs, theirs.mock_aws)}
     modules = {getattr(one, "module", None) for one in item.session.items} | item.config.pluginmanager._conftest_plugins
     return any(id(value) in names for module in modules if module for value in vars(module).values())
 
