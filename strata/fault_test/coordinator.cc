@@ -11,7 +11,7 @@ namespace strata::app {
 namespace {
 
 constexpr int kCoordinatorPollMs = 50;
-constexpr std::chrono::seconds kUnexplainedWaitMax{3};
+constexpr std::chrono::seconds kUnexplainedWaitMax{2};
 
 struct RunInFlight {
   fault_test::Search::Run run;
@@ -24,7 +24,8 @@ struct RunInFlight {
 };
 
 void explain_wait(const fault_test::Search& search, RunInFlight& one, harness::Progress& progress) {
-  if (one.explained || std::chrono::steady_clock::now() - one.began < kUnexplainedWaitMax) return;
+  const Duration waited = std::chrono::steady_clock::now() - one.began - search.usual_time();
+  if (one.explained || one.result || waited < kUnexplainedWaitMax) return;
   one.explained = true;
   const std::string awaited = fault_test::Search::awaited_by(one.run);
   if (!awaited.empty()) progress.announce(search.progress() + ", " + awaited);

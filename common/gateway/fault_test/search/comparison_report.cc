@@ -25,10 +25,11 @@ std::string titled_list(std::string_view title, const Lines& lines) {
 }  // namespace
 
 std::string comparison_text(const ComparisonReport& report) {
-  std::string out = report.compared > 0
-                        ? "Each run was compared with the runs without a fault.\n"
-                        : "The runs without a fault have no result in common, so a pass means "
-                          "little. Check the result with a checker of your own.\n";
+  std::string out =
+      report.compared > 0
+          ? "Each run was compared with the runs without a fault.\n"
+          : "The runs without a fault change nothing in the same way, so a pass means "
+            "little. Check the result with a checker of your own.\n";
   std::map<std::string, std::vector<std::string>> by_reason;
   for (const auto& [what, why] : report.left_out) by_reason[why].push_back(what);
   for (const auto& [why, all] : by_reason) {

@@ -271,6 +271,7 @@ bool Search::is_done() const {
 
 std::string Search::progress() const {
   if (!agenda_) return "Running without a fault";
+  if (!repeating_.empty()) return "Repeating a failure";
   return fmt::format("Fault {} of {}", agenda_->begun(), agenda_->size());
 }
 

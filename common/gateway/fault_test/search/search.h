@@ -50,6 +50,10 @@ class Search {
   [[nodiscard]] std::string progress() const;
   // What a run that takes long is waiting for; empty if its fault is not the reason.
   [[nodiscard]] static std::string awaited_by(const Run& run);
+  // The longest run without a fault.
+  [[nodiscard]] std::chrono::milliseconds usual_time() const {
+    return std::chrono::milliseconds(run_ms_);
+  }
 
   [[nodiscard]] Report report() const;
   // Fails if the search has given no fault, although it was meant to.
