@@ -40,9 +40,8 @@ async::Task<Status> TrackingStore::commit_in_pause(std::vector<store::Mutation> 
 // Before the commit, because one that fails may have been applied.
 void TrackingStore::admit(store::Mutation& mutation) {
   const MutexLock lock(mutex_);
-  const auto& holds = holds_;
-  std::erase_if(mutation.drops,
-                [&holds](const store::BlobRef& blob) { return holds.contains(blob.id); });
+  std::erase_if(mutation.drops, [this](const store::BlobRef& blob)
+                                    REQUIRES(mutex_) { return holds_.contains(blob.id); });
   if (!changed_) return;
   for (const store::Mutation::Put& put : mutation.puts) changed_->insert(put.key);
   changed_->insert(mutation.deletes.begin(), mutation.deletes.end());

@@ -16,7 +16,7 @@ namespace {
 // Shorter content, such as a date, may be equal by chance.
 constexpr uint64_t kCopiedBytesMin = 32;
 
-std::string identity_of(const Item& item) {
+std::string item_identity(const Item& item) {
   if (!shares_names(item.kind)) return label_of(item);
   return fmt::format("{} {} {}", label_of(item), item.bytes, item.digest);
 }
@@ -72,7 +72,7 @@ Changes changes_between(const Contents& before, const Contents& after) {
   std::multimap<std::string, const Item*> earlier;
   std::map<std::string_view, const Item*> sources;
   for (const Item& item : before.items) {
-    earlier.emplace(identity_of(item), &item);
+    earlier.emplace(item_identity(item), &item);
     if (item.bytes >= kCopiedBytesMin && !item.digest.empty()) sources.emplace(item.digest, &item);
   }
   std::map<std::pair<std::string_view, std::string_view>, size_t> twins;
@@ -84,7 +84,7 @@ Changes changes_between(const Contents& before, const Contents& after) {
     if (item.bytes > 0 && !item.digest.empty()) kept.insert(item.digest);
     Change change;
     const Item* old = nullptr;
-    if (const auto found = earlier.find(identity_of(item)); found != earlier.end()) {
+    if (const auto found = earlier.find(item_identity(item)); found != earlier.end()) {
       old = found->second;
       earlier.erase(found);
       const bool same =
