@@ -5,6 +5,7 @@
 
 #include <algorithm>
 #include <filesystem>
+#include <functional>
 
 #include "common/base/strings.h"
 #include "common/base/user_input.h"
@@ -34,20 +35,17 @@ bool is_shared_folder(const std::string& path) {
   return TemporaryFolder::is_or_was(path);
 }
 
-// Also those within "--out=data", or within the script of `sh -c`.
+// Also those within "--out=data", or within the script of `sh -c`. Absolute; links are not
+// followed.
 std::set<std::string> paths_in_arguments(const std::vector<std::string>& command,
                                          const std::filesystem::path& folder) {
   std::set<std::string> paths;
   const auto add = [&](std::string_view word) {
     if (word.starts_with("file://")) word.remove_prefix(word.find("//") + 2);
-    std::error_code no_path;
-    std::string path =
-        std::filesystem::weakly_canonical(folder / word, no_path).lexically_relative(folder);
-    if (path.ends_with('/')) path.pop_back();
-    if (!path.empty()) paths.insert(std::move(path));
+    paths.insert(folder / word);
   };
   const auto ends_path = [](char c) {
-    return std::string_view("=;<>'\"\n*").find(c) != std::string_view::npos;
+    return std::string_view("=,;&|<>'\"\n*").find(c) != std::string_view::npos;
   };
   for (size_t i = 1; i < command.size(); ++i) {
     std::string argument = command[i];
@@ -56,6 +54,10 @@ std::set<std::string> paths_in_arguments(const std::vector<std::string>& command
     for (const std::string_view word : split(argument, ' ')) add(word);
   }
   return paths;
+}
+
+bool lies_in_tree(const std::string& path, const std::string& top) {
+  return (path + "/").starts_with(top.ends_with('/') ? top : top + "/");
 }
 
 // Only by a whole argument, since "." in a script is more often the shell's command.
@@ -70,9 +72,16 @@ class FolderCopyPlanner {
  public:
   FolderCopyPlanner(const std::string& folder, const std::vector<std::string>& command)
       : plan_{.folder = folder},
-        named_(paths_in_arguments(command, folder)),
         device_(link_status(folder).value_or(FileStatus()).st_dev),
-        names_all_(names_whole_folder(command, folder)) {}
+        names_all_(names_whole_folder(command, folder)) {
+    for (const std::string& name : {folder, environment_variable("PWD")}) {
+      std::error_code gone;
+      if (name.size() > 1 && name.starts_with('/') &&
+          std::filesystem::equivalent(name, folder, gone))
+        plan_.names.insert(name);
+    }
+    for (const std::string& path : paths_in_arguments(command, folder)) add_named(path);
+  }
 
   Result<FolderCopyPlan> make() {
     TRY(take_named(""));
@@ -87,6 +96,18 @@ class FolderCopyPlanner {
   }
 
  private:
+  void add_named(const std::filesystem::path& given) {
+    std::error_code no_path;
+    std::string path =
+        std::filesystem::weakly_canonical(given, no_path).lexically_relative(plan_.folder);
+    if (path.ends_with('/')) path.pop_back();
+    if (path.empty()) return;
+    const auto is_below = std::bind_front(lies_in_tree, given.lexically_normal().string());
+    if (!is_below(plan_.folder) && std::ranges::none_of(plan_.names, is_below))
+      from_outside_.insert(path);
+    named_.insert(std::move(path));
+  }
+
   // A file that exists is most likely a script or an input, and "/key" no path at all.
   void note_if_outside(const std::string& path) {
     std::error_code gone;
@@ -94,10 +115,10 @@ class FolderCopyPlanner {
         std::filesystem::weakly_canonical(entry_path(plan_.folder, path), gone);
     if (!link_status(whole)) whole = whole.parent_path();
     if (!whole.has_relative_path() || !std::filesystem::is_directory(whole, gone)) return;
-    const auto is_below = [&path](const std::string& top) {
-      return (path + "/").starts_with(top + "/");
-    };
-    if (is_below("..") || std::ranges::any_of(plan_.linked, is_below)) plan_.outside.insert(whole);
+    const auto is_below = std::bind_front(lies_in_tree, path);
+    if (is_below("..") || from_outside_.contains(path) ||
+        std::ranges::any_of(plan_.linked, is_below))
+      plan_.outside.insert(whole);
   }
 
   // Takes the path from the budget, if it needs at most 1/share of what is left.
@@ -152,7 +173,8 @@ class FolderCopyPlanner {
   }
 
   FolderCopyPlan plan_;
-  const std::set<std::string> named_;
+  std::set<std::string> named_;
+  std::set<std::string> from_outside_;  // of those; a link out there leads to the real folder
   const dev_t device_;
   const bool names_all_;
   std::set<std::string> others_;  // not yet taken
@@ -166,13 +188,7 @@ Result<FolderCopyPlan> plan_folder_copy(const std::vector<std::string>& command)
   std::error_code failed;
   const std::string folder = std::filesystem::current_path(failed);
   if (failed) return errno_error(failed.value(), "finding the current folder");
-  TRY_ASSIGN(FolderCopyPlan plan, FolderCopyPlanner(folder, command).make());
-  for (const std::string& name : {folder, environment_variable("PWD")}) {
-    if (name.size() > 1 && name.starts_with('/') &&
-        std::filesystem::equivalent(name, folder, failed))
-      plan.names.insert(name);
-  }
-  return plan;
+  return FolderCopyPlanner(folder, command).make();
 }
 
 }  // namespace strata::app

@@ -58,17 +58,22 @@ bool has_parent_in(const std::set<std::string>& paths, const std::string& path) 
 
 // Whether a local path may follow. In the folder /data, neither s3://data nor "$URL"/data is one.
 bool leads_to_local_path(std::string_view before) {
+  if (before.ends_with(R"(":")")) return true;  // a value in JSON
   if (before.ends_with('"') || before.ends_with('\'')) before.remove_suffix(1);
-  const std::string_view word = before.substr(before.find_last_of(" \t\n=<>(,;@") + 1);
+  if (before.ends_with('\\')) before.remove_suffix(1);
+  const std::string_view word = before.substr(before.find_last_of(" \t\n=<>([,;@&|") + 1);
   const bool is_option = word.size() == 2 && word.front() == '-';
-  return word.empty() || is_option || word.ends_with("file://") || word.ends_with("fileb://") ||
-         word.ends_with(":///");
+  const bool is_path_list = word.starts_with('/') && word.ends_with(':');
+  for (const char* const end : {"file://", "fileb://", "file:", "sqlite:", ":///"}) {
+    if (word.ends_with(end)) return true;
+  }
+  return word.empty() || is_option || is_path_list;
 }
 
 bool begins_with_folder(std::string_view text, std::string_view folder) {
   if (!text.starts_with(folder)) return false;
   text.remove_prefix(folder.size());
-  return text.empty() || text.find_first_of("/ \t\n\"');") == 0;
+  return text.empty() || text.find_first_of("/ \t\n\"'\\`)<>,:;&|") == 0;
 }
 
 }  // namespace
@@ -100,7 +105,7 @@ void FolderCopy::redirect_environment() const {
   for (const std::string& name : variable_names()) {
     const std::string value = environment_variable(name.c_str());
     // Temporary files are no result, and our sockets are found by these.
-    if (has_word("TMPDIR XDG_RUNTIME_DIR", name) || !value.starts_with('/')) continue;
+    if (has_word("TMPDIR XDG_RUNTIME_DIR", name)) continue;
     if (std::string led = redirected(value); led != value) changes[name] = std::move(led);
   }
   change_environment(changes);

@@ -36,7 +36,7 @@ class FolderCopy {
   [[nodiscard]] const std::string& real_path() const { return plan_.folder; }
   // An argument or a script, with its absolute paths into the real folder led to the copy.
   [[nodiscard]] std::string redirected(std::string_view text) const;
-  // Does that to each variable of this process that begins with a path.
+  // Does that to each variable of this process.
   void redirect_environment() const;
 
  private:

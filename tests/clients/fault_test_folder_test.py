@@ -59,9 +59,19 @@ class Folder(FaultTestCase):
                     words=[f"touch '{out}/1'", f"file://{out}/2", f"-o{out}/3", f"{alias}/out/4", f"s3:/{out}",
                            f"x{out}"], setup=f"touch {out}/0", check=f"cd {out} && cat 0 1 2 3 4 5 6")
 
+    def test_an_absolute_path_may_stand_within_other_text(self):
+        forms = ["cd %&&ls", "ls|%/tool", "['%/out']", '{"to":"%/out"}', r'\"%\"', "file:%/out", "%,%", "%:%/out"]
+        self.popen["env"]["DATABASE"] = f"sqlite:///{self.project}/db"
+        expected = shlex.quote(" ".join([*forms, "sqlite:///%/db"]))
+        self.passes(f'test "$(printf %s "$* $DATABASE" | sed "s#$PWD#%#g")" = {expected}',
+                    words=[form.replace("%", str(self.project)) for form in forms])
+
     def test_a_real_folder_among_the_arguments_is_named(self):
-        done = self.start("--list", "--", "sh", "-c", ". ./functions; put a 1 >/dev/null", "../other/new", "out", "/k")
-        self.assertIn(f"neither compared nor undone: {self.project.with_name('other')}\n", done.stderr)
+        self.project.with_name("alias").symlink_to(self.project)
+        for word, real in {"../other/new": "other", "../alias/out": "project/out"}.items():
+            with self.subTest(word):
+                done = self.start("--list", "--", "sh", "-c", ". ./functions; put a 1 >/dev/null", word, "out", "/k")
+                self.assertIn(f"neither compared nor undone: {self.project.parent / real}\n", done.stderr)
 
     def test_each_run_begins_with_the_same_files(self):
         for change in ("printf MINE > out/deep/kept; touch -d @1000 out/deep/kept", "mv out new; chmod 0 new",
