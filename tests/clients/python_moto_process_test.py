@@ -229,12 +229,25 @@ class AiobotocorePatches(Mocked):
     def test_a_conversion_for_synchronous_responses(self):
         convert = sys.modules["aiobotocore.endpoint"].convert_to_response_dict
 
-        def patch(response, model):
-            return convert(types.SimpleNamespace(status_code=response.status_code, headers=response.headers,
-                                                 content=asyncio.sleep(0, response.content)), model)
+        async def patch(response, model):
+            content = asyncio.Future()
+            content.set_result(response.content)
+            return await convert(types.SimpleNamespace(status_code=response.status_code, headers=response.headers,
+                                                       content=content), model)
 
-        with mock.patch("aiobotocore.endpoint.convert_to_response_dict", patch):
-            self.round_trip(lambda response, **_: self.assertIsInstance(response[0].content, bytes))
+        counting = mock.Mock(side_effect=patch)
+        for form in (patch, functools.partial(patch), counting, mock.AsyncMock(wraps=patch)):
+            with self.subTest(form), mock.patch("aiobotocore.endpoint.convert_to_response_dict", form):
+                self.round_trip(lambda response, **_: self.assertIsInstance(response[0].content, bytes))
+        counting.assert_called()
+
+    def test_a_tests_own_fault_in_the_conversion_stays(self):
+        async def patch(response, model):
+            raise BrokenPipeError
+
+        for form in (patch, mock.Mock(side_effect=patch), mock.Mock(side_effect=BrokenPipeError)):
+            with self.subTest(form), mock.patch("aiobotocore.endpoint.convert_to_response_dict", form):
+                self.assertRaises(BrokenPipeError, self.round_trip)
 
     def test_a_synchronous_check_of_dynamodbs_crc(self):
         async def tables():

@@ -3,12 +3,15 @@
 Those patches expect synchronous bodies, and Strata's are real. They stay in place for moto's responses. Strata's get
 aiobotocore's own code, from a second copy of its module, since a patch may be older than our import."""
 
+import contextlib
 import functools
 import importlib.util
 import inspect
+import io
 import sys
 from collections.abc import Generator
 from typing import Any
+from unittest import mock
 
 ENDPOINT, CHECKSUM, RESPONSE = "aiobotocore.endpoint", "aiobotocore.httpchecksum", "aiobotocore.response"
 RETRIES = "aiobotocore.retryhandler"
@@ -35,6 +38,24 @@ def _is_patch(function: Any, module: Any) -> bool:
     return inspect.isfunction(function) and function.__globals__.get("__name__") not in (module.__name__, __name__)
 
 
+def _function_behind(patch: Any) -> Any:
+    """What a partial, a bound method or a Mock calls. For a Mock that only raises or returns, that is no function."""
+    if isinstance(patch, functools.partial):
+        return _function_behind(patch.func)
+    if isinstance(patch, mock.Mock):
+        return _function_behind(patch.side_effect or patch._mock_wraps)
+    return patch.__func__ if inspect.ismethod(patch) else patch
+
+
+def _as_from_moto(response: Any) -> Any:
+    """A synchronous copy. That of a download has no content, since the caller will read it."""
+    content = response._content or b""
+    copy = sys.modules["botocore.awsrequest"].AWSResponse(response.url, response.status_code, response.headers,
+                                                          io.BytesIO(content))
+    copy._content = content
+    return copy
+
+
 @functools.cache
 def _with_plain_content(kind: type) -> type:
     """For patches of the retry handlers, which read `content` without awaiting it."""
@@ -48,6 +69,9 @@ def _bypass_conversion(module: Any) -> None:
         if not getattr(http_response, MARK, False):
             return await patch(http_response, operation_model)
         converted = await _unpatched(ENDPOINT).convert_to_response_dict(http_response, operation_model)
+        # The patch may count its calls, or raise the test's own fault. These two errors say that the copy did not fit.
+        with contextlib.suppress(AttributeError, TypeError):
+            await patch(_as_from_moto(http_response), operation_model)
         http_response.__class__ = _with_plain_content(http_response.__class__)
         return converted
 
@@ -90,7 +114,7 @@ def before_send(request: Any) -> None:
 def after_send(response: Any) -> None:
     setattr(response, MARK, True)
     endpoint, bodies = sys.modules[ENDPOINT], sys.modules[RESPONSE]
-    if _is_patch(endpoint.convert_to_response_dict, endpoint):
+    if _is_patch(_function_behind(endpoint.convert_to_response_dict), endpoint):
         _bypass_conversion(endpoint)
     if _is_patch(bodies.StreamingBody.read, bodies):
         _mend_read(bodies.StreamingBody)
