@@ -46,8 +46,11 @@ class Order(BudgetCase):
                 self.assertLess(SLOW, set(kinds))
 
     def test_pairs_do_not_wait_for_the_last_outages(self):
-        report = self.report("--skip", "burst*", run="for key in g h i j k; do retry put $key 1; done", check="true")
-        self.assertEqual([one["kind"] for one in report["faults"][-4:]], ["outage"] * 4)
+        """The workload has more pairs than fit between its quick faults."""
+        run = "for key in g h i j k; do retry put $key 1 || put $key.failed 1; done"
+        faults = self.report("--skip", "burst*", run=run, check="true")["faults"]
+        self.assertEqual(["pair" if ":then:" in one["name"] else one["kind"] for one in faults[-8:]],
+                         ["pair"] * 4 + ["outage"] * 4)
 
     def test_each_sort_of_key_has_to_send_its_body_again(self):
         listed = self.listed(run="put lock 1; put 'part[1-3]' 1")
