@@ -74,7 +74,8 @@ class StateCatalog final : public SavedStates {
 
   Result<Entry*> find(const std::string& name) REQUIRES(mutex_);
   Result<Entry*> find_whole(const std::string& name) REQUIRES(mutex_);
-  Status check_capacity(const std::string& name, const Manifest& manifest) const REQUIRES(mutex_);
+  [[nodiscard]] Status check_capacity(const std::string& name, const Manifest& manifest) const
+      REQUIRES(mutex_);
   Status check_fits_server(const Manifest& manifest) REQUIRES(mutex_);
   Status load(const std::string& name) REQUIRES(mutex_);
   Entry& add(const std::string& name, Manifest manifest) REQUIRES(mutex_);
