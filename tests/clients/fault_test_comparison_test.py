@@ -99,7 +99,10 @@ class Stored(ComparisonCase):
     def test_a_message_whose_delivery_was_lost_may_stay(self):
         run = ("handle=$(retry jobs_do ReceiveMessage | field ReceiptHandle) || exit 0; put paid 1; "
                "jobs_do DeleteMessage --data-urlencode ReceiptHandle=$handle > /dev/null; true")
-        self.assertIn("later delivery", self.passes("lost-answer:Receive*", setup="queue; send pay", run=run))
+        once = run.replace("retry ", "")
+        self.assertIn("later delivery", self.passes("lost-answer:Receive*", setup="queue; send pay", run=once))
+        # A second poll gets it early.
+        self.assertNotIn("later delivery", self.passes("lost-answer:Receive*", setup="queue; send pay", run=run))
         self.assertEqual(self.differences("reset:Delete*", setup="queue; send pay", run=run),
                          ['message in jobs ("pay") was not deleted'])
 

@@ -13,8 +13,8 @@ SPOIL = "cd $FAULT_DIR; echo new | tee new link; rm link $AWS_CONFIG_FILE; retry
 
 class SetupOnce(FaultTestCase):
     def test_it_runs_once_for_each_job_and_the_setup_for_each_run(self):
-        report = self.report("--jobs", "2", "--runs", "4", **{"setup-once": ONCE}, setup=AS_IT_WAS_LEFT, run=SPOIL,
-                             check="test $(get sum) = 1")
+        report = self.report("--jobs", "2", "--only", "lost-answer,reset,throttle,unavailable", **{"setup-once": ONCE},
+                             setup=AS_IT_WAS_LEFT, run=SPOIL, check="test $(get sum) = 1")
         self.assertTrue(report["passed"], report["text"])
         self.assertEqual([(self.folder / name).read_text().count("\n") for name in ("once", "each")],
                          [2, report["runs"]])
