@@ -13,12 +13,11 @@
 #include <cstdarg>
 #include <cstdio>
 #include <cstring>
-#include <limits>
-#include <numeric>
 
 #include "common/base/descriptors.h"
 #include "common/base/log.h"
 #include "objstore/store/local/drive/index_format.h"
+#include "objstore/store/local/drive/index_shape.h"
 #include "objstore/store/local/drive/rocksdb_env.h"
 
 namespace strata::drive {
@@ -30,13 +29,6 @@ static_assert(ROCKSDB_MAJOR * 100 + ROCKSDB_MINOR < 709 ||
 
 namespace {
 
-// Each table's memtable size, on a drive of kFullSizeBytes or more. When one is full, all are
-// flushed.
-constexpr std::array<size_t, kFamilies> kWriteBufferBytes = {
-    2 * kMiB, 12 * kMiB, 1 * kMiB, 4 * kMiB, 4 * kMiB, 6 * kMiB, 1 * kMiB, 4 * kMiB};
-// The minimum memtable size.
-constexpr size_t kWriteBufferBytesMin = 64 * kKiB;
-constexpr size_t kArenaBlockBytes = 128 * kKiB;
 // The share of each memtable used for its Bloom filter. Most lookups are for older rows and blobs,
 // and the filter saves them a memtable search.
 constexpr double kNewestFilterShare = 0.02;
@@ -60,8 +52,6 @@ constexpr size_t kTableBlockBytes = 8 * kKiB;
 // A lookup of a value wants one key of a block.
 constexpr size_t kValueTableBlockBytes = 4 * kKiB;
 constexpr size_t kMetadataBlockBytes = 4 * kKiB;
-// The size of a table file. A merge temporarily needs a small multiple of it.
-constexpr size_t kTableFileBytes = 16 * kMiB;
 // A part of a merge takes this share of the disk, a quarter of what is kept free, within bounds.
 constexpr uint64_t kMergeDivisor = 64;
 constexpr uint64_t kMergeFilesMin = 4;
@@ -131,16 +121,6 @@ class FailureListener final : public rocksdb::EventListener {
   std::atomic<bool> failure_reported_{false};
 };
 
-// A second memtable fills while the first is flushed, so a table uses up to twice this.
-size_t write_buffer_bytes(size_t table, Scale scale) {
-  const size_t full = scale(kWriteBufferBytes[table]);
-  constexpr size_t kAll =
-      std::accumulate(kWriteBufferBytes.begin(), kWriteBufferBytes.end(), size_t{0});
-  if (scale.write_bytes == 0 || scale.write_bytes >= 2 * kAll) return full;
-  const size_t part = kWriteBufferBytes[table] * (scale.write_bytes / kKiB) / (2 * kAll / kKiB);
-  return std::min(full, std::max(part, kWriteBufferBytesMin));
-}
-
 uint64_t open_files_max() {
   const uint64_t allowed = descriptors_max();
   const uint64_t few = std::min(kOpenFilesFew, allowed / kOpenFilesShareOfFew);
@@ -180,16 +160,8 @@ uint64_t merge_bytes_max(Scale scale) {
 rocksdb::ColumnFamilyOptions table_options(size_t table, Scale scale,
                                            const std::shared_ptr<rocksdb::Cache>& cache) {
   rocksdb::ColumnFamilyOptions options;
-  options.write_buffer_size = write_buffer_bytes(table, scale);
-  options.arena_block_size = std::min(kArenaBlockBytes, options.write_buffer_size / 4);
-  options.max_write_buffer_number = 2;
-  options.target_file_size_base = scale(kTableFileBytes);
-  options.max_bytes_for_level_base = 4 * options.target_file_size_base;
-  options.max_compaction_bytes = merge_bytes_max(scale);
+  set_shape(options, static_cast<Table>(table), scale, open_tables_max());
   options.periodic_compaction_seconds = 0;
-  // Writes are slowed while files wait to be merged, but never stopped: with damage or on a full
-  // disk the merge may never come, and a start would hang.
-  options.level0_stop_writes_trigger = std::numeric_limits<int>::max();
   options.paranoid_file_checks = true;  // a new file is read back before its sources go
   pin_format(options);
   rocksdb::BlockBasedTableOptions blocks;
@@ -225,6 +197,7 @@ rocksdb::DBOptions database_options(rocksdb::Env* env, const std::string& path, 
   options.wal_recovery_mode = rocksdb::WALRecoveryMode::kPointInTimeRecovery;
   // One thread writes at a time, and keys that grow are then inserted without a search.
   options.allow_concurrent_memtable_write = false;
+  options.db_write_buffer_size = shared_memtable_bytes(scale);
   options.avoid_flush_during_shutdown = true;  // it may leave families out: Index::seal does it
   options.max_manifest_file_size = scale(kManifestBytesMax);
   options.max_open_files = static_cast<int>(open_tables_max()) + kRocksdbOtherFiles;
