@@ -19,7 +19,7 @@ namespace {
 
 // Half of the cache is for single records. In the other half the tables' indexes and filters go
 // before their blocks, up to this share of it. Values are in the page cache only.
-constexpr double kMetadataShare = 0.6;
+constexpr double kMetadataShare = 0.9;
 constexpr int kCacheShardBits = 4;
 
 Error in_segment(const Error& error, const ValueLocation& location) {
