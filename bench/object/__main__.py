@@ -28,6 +28,7 @@ BENCH = command.Bench(
         (("get-large",), rows_large.get_large),
         (("put-large",), rows_large.put_large),
         (("put-medium",), rows_cost.put_medium),
+        (("put-get-cpu",), rows_cost.put_beside_get),
         (rows_cost.NAMES, rows_cost.run),
         (("versitygw-get-large",), rows_pairs.versitygw),
         (rows_pairs.BESIDE_NAMES, rows_pairs.beside),

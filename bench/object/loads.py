@@ -57,8 +57,8 @@ class Loads:
     def put_large(self, _: int) -> Sample:
         return self._put(BIG_BYTES, BIG_CLIENTS)
 
-    def get_small(self, _: int) -> Sample:
-        return self._get(self._stored(GET_KEYS, SMALL_BYTES), CONNECTIONS, SMALL_BYTES, lambda _: {})
+    def get_small(self, _: int, clients: int = CONNECTIONS) -> Sample:
+        return self._get(self._stored(GET_KEYS, SMALL_BYTES), clients, SMALL_BYTES, lambda _: {})
 
     def get_medium(self, _: int) -> Sample:
         return self._get(self._stored(MEDIUM_KEYS, MEDIUM_BYTES), MEDIUM_CLIENTS, MEDIUM_BYTES, lambda _: {})

@@ -28,6 +28,19 @@ def put_medium(setting: ObjectSetting, _wanted: Collection[str]) -> list[Row]:
     return [row.finish_ratio()]
 
 
+def put_beside_get(setting: ObjectSetting, _wanted: Collection[str]) -> list[Row]:
+    title = f"PUT 4 KiB, {CLIENTS} clients, 3 replicas, durable: CPU"
+    setting.need(DISK_BYTES_MAX)
+    with setting.as_installed("put-get-cpu") as server:
+        loads = Loads(server, setting.seconds)
+        puts, gets = setting.interleaved(title, functools.partial(loads.put_small, clients=CLIENTS),
+                                         functools.partial(loads.get_small, clients=CLIENTS))
+    row = Row("put-get-cpu", title, f"GET 4 KiB, {CLIENTS} clients", "ops/s", 2.0, at_least=False,
+              reached=stats.ratio_of_pairs(puts, gets, "server_cpu_us"), ours=puts, other=gets)
+    row.notes.append("One server. A PUT has a new key, and counts with the background work that follows it.")
+    return [row]
+
+
 def per_operation(samples: list[Sample], name: str) -> float:
     """The mean over the operations of all runs: a merge of the index that falls into one run counts."""
     whole = sum({**vars(sample), **sample.extra}[name] * sample.operations for sample in samples)
