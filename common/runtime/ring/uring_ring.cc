@@ -27,12 +27,33 @@ constexpr uint64_t kNobody = 0;
 constexpr unsigned kCompletionsPerBatch = 64;
 // Batches that one turn runs before the caller gets to its other work.
 constexpr unsigned kBatchesPerTurn = 64;
+// IORING_FEAT_NO_IOWAIT and IORING_ENTER_NO_IOWAIT of Linux 6.15, which liburing 2.3 lacks.
+constexpr unsigned kFeatureNoIowait = 1U << 17U;
+constexpr unsigned kEnterNoIowait = 1U << 7U;
 
 // An entry holds 32 bits of length. More than a system call would move becomes a short transfer,
 // which every caller handles anyway.
 unsigned transfer_length(size_t bytes) noexcept {
   constexpr size_t kMost = 0x7ffff000;  // MAX_RW_COUNT of the kernel
   return static_cast<unsigned>(std::min(bytes, kMost));
+}
+
+// Like io_uring_submit_and_wait_timeout for one completion, but the wait does not count as iowait.
+// By default it does while any operation is pending, and an idle ring has one, for wake().
+int submit_and_sleep(io_uring& uring, __kernel_timespec* timeout) noexcept {
+  if ((uring.features & kFeatureNoIowait) == 0) {
+    io_uring_cqe* first = nullptr;
+    return io_uring_submit_and_wait_timeout(&uring, &first, 1, timeout, nullptr);
+  }
+  // liburing has no call that only shows the queued entries to the kernel.
+  uring.sq.sqe_head = uring.sq.sqe_tail;
+  std::atomic_ref(*uring.sq.ktail).store(uring.sq.sqe_tail, std::memory_order_release);
+  io_uring_getevents_arg wait{};
+  wait.ts = reinterpret_cast<uintptr_t>(timeout);
+  const auto submitted =
+      syscall(SYS_io_uring_enter, uring.ring_fd, io_uring_sq_ready(&uring), 1,
+              IORING_ENTER_GETEVENTS | IORING_ENTER_EXT_ARG | kEnterNoIowait, &wait, sizeof wait);
+  return submitted < 0 ? -errno : static_cast<int>(submitted);
 }
 
 Error setup_error(int error_number) {
@@ -342,10 +363,7 @@ void UringRing::arm_listeners() noexcept {
 }
 
 int UringRing::enter(Deadline until) noexcept {
-  io_uring_cqe* first = nullptr;
-  if (until.is_never()) {
-    return io_uring_submit_and_wait_timeout(&uring_, &first, 1, nullptr, nullptr);
-  }
+  if (until.is_never()) return submit_and_sleep(uring_, nullptr);
   // Compared before subtracting: a deadline far in the past must not wrap.
   const SteadyTime now = std::chrono::steady_clock::now();
   // A zero timeout would still arm a timer and sleep until it fires.
@@ -353,7 +371,7 @@ int UringRing::enter(Deadline until) noexcept {
   const Duration left = until.when() - now;
   __kernel_timespec wait{.tv_sec = left.count() / 1'000'000'000,
                          .tv_nsec = left.count() % 1'000'000'000};
-  return io_uring_submit_and_wait_timeout(&uring_, &first, 1, &wait, nullptr);
+  return submit_and_sleep(uring_, &wait);
 }
 
 Status UringRing::run_once(Deadline until) noexcept {
