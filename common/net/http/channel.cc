@@ -125,15 +125,21 @@ async::Task<Status> Channel::send_pages(async::PagePipe& pages, size_t bytes, Du
   const PeerWait wait(*this);
   // Each deadline covers as many bytes as a buffered piece, so that slow clients are not cut off.
   constexpr size_t kBytesInTime = 256 * kKiB;
-  Status status;
-  while (bytes > 0 && status.ok()) {
-    const size_t piece = std::min(bytes, kBytesInTime);
-    status = co_await async::send_pages(socket, pages, piece, Deadline::after(timeout));
-    bytes -= piece;
-    if (status.ok()) sent += piece;
+  while (bytes > 0) {
+    const Deadline deadline = Deadline::after(timeout);
+    const size_t left_by_deadline = bytes - std::min(bytes, kBytesInTime);
+    while (bytes > left_by_deadline) {
+      // All is offered at once: each call ends with a short packet, and wakes the client.
+      Result<size_t> moved = co_await async::send_pages(socket, pages, bytes, deadline);
+      if (!moved.ok()) {
+        broken = true;
+        co_return std::move(moved).error();
+      }
+      bytes -= *moved;
+      sent += *moved;
+    }
   }
-  if (!status.ok()) broken = true;
-  co_return status;
+  co_return Status();
 }
 
 async::Task<Status> Channel::send_encrypted(Bytes first, Bytes second, Duration timeout) {

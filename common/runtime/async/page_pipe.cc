@@ -80,9 +80,9 @@ Result<bool> PagePipe::fill(io::CachedPages& pages, const Range& range, const Ch
   });
 }
 
-Task<Status> send_pages(Socket& socket, PagePipe& pages, size_t bytes, Deadline deadline) {
-  CHECK(bytes <= pages.size_);
-  while (bytes > 0) {
+Task<Result<size_t>> send_pages(Socket& socket, PagePipe& pages, size_t bytes, Deadline deadline) {
+  CHECK(bytes > 0 && bytes <= pages.size_);
+  while (true) {
     const ssize_t moved = splice_now(pages.out_.get(), socket.fd(), bytes);
     if (moved == -EINTR) continue;
     if (moved == -EAGAIN) {
@@ -91,10 +91,9 @@ Task<Status> send_pages(Socket& socket, PagePipe& pages, size_t bytes, Deadline 
     }
     if (moved < 0) co_return errno_error(static_cast<int>(-moved), "socket");
     if (moved == 0) co_return Error(Code::kClosed, "the peer is gone");
-    bytes -= static_cast<size_t>(moved);
     pages.size_ -= static_cast<size_t>(moved);
+    co_return static_cast<size_t>(moved);
   }
-  co_return Status();
 }
 
 std::unique_ptr<PagePipe> PagePipePool::take() {

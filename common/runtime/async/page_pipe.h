@@ -42,17 +42,19 @@ class PagePipe {
   [[nodiscard]] size_t size() const noexcept { return size_; }
 
  private:
-  friend Task<Status> send_pages(Socket& socket, PagePipe& pages, size_t bytes, Deadline deadline);
+  friend Task<Result<size_t>> send_pages(Socket& socket, PagePipe& pages, size_t bytes,
+                                         Deadline deadline);
   PagePipe(UniqueFd out, UniqueFd in) noexcept : out_(std::move(out)), in_(std::move(in)) {}
   UniqueFd out_;
   UniqueFd in_;
   size_t size_ = 0;
 };
 
-// Sends the next `bytes` of the pipe, at most its size. The process must ignore SIGPIPE, which
-// splice() cannot suppress.
-[[nodiscard]] Task<Status> send_pages(Socket& socket, PagePipe& pages, size_t bytes,
-                                      Deadline deadline);
+// Sends as many of the pipe's next `bytes` (1 to its size) as the socket takes, and returns their
+// number. Waits until it takes some. The process must ignore SIGPIPE, which splice() cannot
+// suppress.
+[[nodiscard]] Task<Result<size_t>> send_pages(Socket& socket, PagePipe& pages, size_t bytes,
+                                              Deadline deadline);
 
 // A bounded pool of reusable pipes. Thread rule: any thread.
 class PagePipePool {

@@ -60,7 +60,11 @@ class PassedPages : public ::testing::Test {
       from_pages += piece.page_bytes;
       const Deadline deadline = Deadline::after(std::chrono::seconds(60));
       if (piece.pages != nullptr) {
-        CO_TRY(co_await async::send_pages(socket, *piece.pages, piece.page_bytes, deadline));
+        for (size_t left = piece.page_bytes; left > 0;) {
+          CO_TRY_ASSIGN(const size_t sent,
+                        co_await async::send_pages(socket, *piece.pages, left, deadline));
+          left -= sent;
+        }
       } else {
         CO_TRY(co_await socket.send_all(piece.bytes, {}, deadline));
       }
