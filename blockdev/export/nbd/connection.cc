@@ -82,6 +82,11 @@ Connection::Connection(ConnectionContext context, Listener arrival, uint64_t id)
     self.check_hangup();
     self.context_.pumps.add(self);
   };
+  pause_timer_.connection = this;
+  pause_timer_.fire = [](ring::Timer& timer) noexcept {
+    Connection& self = *static_cast<PollTimer&>(timer).connection;
+    self.context_.pumps.add(self);
+  };
   Negotiation::greeting(handshake_out_);
   const SteadyTime greet_at = context.greeting_delay.greet_at(context.now);
   if (greet_at > context.now) greet_at_ = greet_at;
@@ -90,6 +95,7 @@ Connection::Connection(ConnectionContext context, Listener arrival, uint64_t id)
 
 Connection::~Connection() {
   context_.ring.clear_timer(poll_timer_);
+  context_.ring.clear_timer(pause_timer_);
   writer_.reset();
   queue_.reset();
   if (async_lease_) context_.async_leases.give_back(std::move(lease_));
@@ -187,6 +193,8 @@ void Connection::on_received() noexcept {
   progress_ = context_.now;
   auto bytes = static_cast<uint64_t>(result);
   if (secure_ != nullptr) return secure_->received(bytes);
+  last_received_bytes_ = bytes;
+  if (state_ == State::kTransmission) pause_.received();
   if (receiving_ != nullptr) {
     const uint64_t payload =
         std::min(bytes, receiving_->buffer.size() - receiving_->payload_received);
@@ -327,12 +335,23 @@ MutableBytes Connection::receive_space() noexcept {
   return {receive_buffer_.get() + receive_end_, kReceiveBytes - receive_end_};
 }
 
+// Whether the next receive waits for pause_timer_. Large transfers gain nothing from that, and a
+// disk that is at work should get its next requests at once.
+bool Connection::pauses() noexcept {
+  if (pause_timer_.position != ring::Timer::kNotSet) return true;
+  const bool large = last_received_bytes_ >= kReceiveBytes || buffer_bytes_ >= kReceiveBytes;
+  if (large || in_device_ > 0 || !pause_.begin()) return false;
+  context_.ring.set_timer(pause_timer_, context_.now + ReceivePause::kLength);
+  return true;
+}
+
 // Receives the rest of a payload into its buffer and what follows into the receive buffer.
 void Connection::receive() noexcept {
   if (receive_op_.started || state_ == State::kDraining || state_ == State::kClosed) return;
   // Requests are waiting for a slot or a buffer: what comes next must wait in the socket.
   if (is_blocked()) return;
   if (secure_ != nullptr) return receive_secure();
+  if (pauses()) return;
   const MutableBytes space = receive_space();
   receive_op_.started = true;
   if (receiving_ == nullptr) return context_.ring.receive(receive_op_, socket_.get(), space);

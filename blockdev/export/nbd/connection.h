@@ -39,6 +39,7 @@
 #include "blockdev/export/nbd/foreign_client.h"
 #include "blockdev/export/nbd/instruments.h"
 #include "blockdev/export/nbd/negotiation.h"
+#include "blockdev/export/nbd/receive_pause.h"
 #include "blockdev/export/nbd/request.h"
 #include "blockdev/export/nbd/server.h"
 #include "blockdev/export/nbd/tls_channel.h"
@@ -160,6 +161,7 @@ class Connection {
   void enter_transmission() noexcept;
   void watch_progress() noexcept;
   void receive() noexcept;
+  [[nodiscard]] bool pauses() noexcept;
   void send_handshake() noexcept;
   void poll_within(Duration within) noexcept;
   [[nodiscard]] bool admit_writer(WriteOrder& order, std::string_view name);
@@ -258,6 +260,9 @@ class Connection {
   size_t receive_begin_ = 0;
   size_t receive_end_ = 0;
   std::array<iovec, 2> receive_parts_{};
+  size_t last_received_bytes_ = 0;
+  ReceivePause pause_{socket_.get()};
+  PollTimer pause_timer_;
 
   SocketOperation send_op_;
   msghdr message_{};

@@ -47,4 +47,10 @@ std::string peer_of(int socket) {
   return std::string(device::kThisMachine);
 }
 
+bool is_unix_socket(int socket) noexcept {
+  int domain = 0;
+  socklen_t bytes = sizeof domain;
+  return getsockopt(socket, SOL_SOCKET, SO_DOMAIN, &domain, &bytes) == 0 && domain == AF_UNIX;
+}
+
 }  // namespace strata::nbd

@@ -9,4 +9,6 @@ namespace strata::nbd {
 // without its port: all connections of a host are one client.
 [[nodiscard]] std::string peer_of(int socket);
 
+[[nodiscard]] bool is_unix_socket(int socket) noexcept;
+
 }  // namespace strata::nbd

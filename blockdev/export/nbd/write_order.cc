@@ -9,18 +9,10 @@
 #include <span>
 #include <utility>
 
+#include "blockdev/export/nbd/peer.h"
 #include "common/base/log.h"
 
 namespace strata::nbd {
-namespace {
-
-bool is_unix_socket(int socket) noexcept {
-  int domain = 0;
-  socklen_t bytes = sizeof domain;
-  return getsockopt(socket, SOL_SOCKET, SO_DOMAIN, &domain, &bytes) == 0 && domain == AF_UNIX;
-}
-
-}  // namespace
 
 struct WriteOrder::Member {
   // A torn read may mix two changes. Then the first has ended, and the second is not earlier than
