@@ -1,4 +1,4 @@
-"""./dev bench startup: what a new server costs until its first bucket, and a reset, beside MinIO and moto."""
+"""./dev bench startup: what a new server costs until its first bucket, a reset and a command, beside MinIO and moto."""
 
 import argparse
 import statistics
@@ -11,7 +11,8 @@ from bench.startup.trial import OBJECTS, Figures, measure
 
 ROWS = {"ready_ms": "first bucket, ms", "cpu_ms": "CPU until then, ms", "resident_mib": "resident, MiB",
         "anonymous_mib": "of it heap and stacks, MiB", "disk_mib": "disk, MiB",
-        "reset_ms": f"reset of {OBJECTS} objects, ms"}
+        "reset_ms": f"reset of {OBJECTS} objects, ms", "version_ms": "`--version`, ms",
+        "list_ms": "`strata bucket list`, ms"}
 
 
 def median(runs: list[Figures], field: str) -> float | None:

@@ -19,6 +19,8 @@ class Server:
     program: str
     arguments: Callable[[int, pathlib.Path], list[str]]  # for a port and a data folder
     reset_path: str | None
+    has_version: bool = True  # it takes --version
+    has_commands: bool = False  # Strata's, which call the server
 
     def is_installed(self) -> bool:
         return shutil.which(self.program) is not None
@@ -29,7 +31,7 @@ def strata(name: str, program: str, mode: str) -> Server:
         others = [f"--{listener}=127.0.0.1:0" for listener in ("admin", "gcs", "azure", "gce", "nbd")]
         return ["serve", mode, f"--data={data}", f"--s3=127.0.0.1:{port}", *others]
 
-    return Server(name, program, arguments, "/_strata/v1/reset")
+    return Server(name, program, arguments, "/_strata/v1/reset", has_commands=True)
 
 
 def minio_arguments(port: int, data: pathlib.Path) -> list[str]:
@@ -41,4 +43,5 @@ def all_servers(program: str) -> list[Server]:
     return [strata("`--temporary`", program, "--temporary"),
             strata("`--testing`", program, "--testing"),
             Server("MinIO", "minio", minio_arguments, None),
-            Server("moto", "moto_server", lambda port, _: ["-H", "127.0.0.1", "-p", str(port)], "/moto-api/reset")]
+            Server("moto", "moto_server", lambda port, _: ["-H", "127.0.0.1", "-p", str(port)], "/moto-api/reset",
+                   has_version=False)]

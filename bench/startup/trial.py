@@ -5,7 +5,9 @@ import dataclasses
 import http.client
 import os
 import pathlib
+import select
 import statistics
+import subprocess
 import tempfile
 import time
 
@@ -19,6 +21,7 @@ POLL_SECONDS = 0.001
 SETTLE_SECONDS = 0.5  # for what a server allocates in the background
 OBJECTS = 20
 RESETS = 9
+COMMAND_RUNS = 3
 MIB = 1 << 20
 
 
@@ -30,6 +33,8 @@ class Figures:
     anonymous_mib: float
     disk_mib: float
     reset_ms: float | None
+    version_ms: float | None
+    list_ms: float | None
 
 
 class Client:
@@ -89,6 +94,22 @@ def time_reset_ms(client: Client, path: str) -> float:
     return spent * 1e3
 
 
+def time_command_ms(command: list[str], variables: dict[str, str]) -> float:
+    """The median time from its start to its exit."""
+    spent = []
+    for _ in range(COMMAND_RUNS):
+        began = time.perf_counter()
+        with subprocess.Popen(command, env=variables, stdout=subprocess.DEVNULL) as process:
+            # Popen's own wait with a timeout sleeps for milliseconds between its checks.
+            with open(os.pidfd_open(process.pid), "rb", buffering=0) as ended:
+                if not select.select([ended], [], [], READY_SECONDS)[0]:
+                    process.kill()
+        spent.append(time.perf_counter() - began)
+        if process.returncode != 0:
+            raise BenchError(f"{' '.join(command)} ended with status {process.returncode}")
+    return statistics.median(spent) * 1e3
+
+
 def measure(server: Server) -> Figures:
     with tempfile.TemporaryDirectory(prefix="strata-bench-") as home:
         data, port = pathlib.Path(home, "data"), free_port()
@@ -102,6 +123,10 @@ def measure(server: Server) -> Figures:
             cpu_ms = sum(map(cpu_us, child.with_workers())) / 1e3
             time.sleep(SETTLE_SECONDS)
             sizes = resident_bytes(child), memory_bytes(child.pid, "RssAnon"), disk_bytes(data)
+            listing = [server.program, "bucket", "list", f"--data={data}"]
+            list_ms = time_command_ms(listing, variables) if server.has_commands else None
             resets = [time_reset_ms(client, server.reset_path) for _ in range(RESETS)] if server.reset_path else []
+        version_ms = time_command_ms([server.program, "--version"], variables) if server.has_version else None
     resident, anonymous, disk = (size / MIB for size in sizes)
-    return Figures(ready_ms, cpu_ms, resident, anonymous, disk, statistics.median(resets) if resets else None)
+    return Figures(ready_ms, cpu_ms, resident, anonymous, disk, statistics.median(resets) if resets else None,
+                   version_ms, list_ms)
