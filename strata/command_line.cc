@@ -22,23 +22,54 @@
 namespace strata::app {
 namespace {
 
-// Those that start a server come first: see add_commands(). base/help_groups.cc has the order of
-// the help.
-constexpr auto kCommands = std::to_array<AddCommand>({
-    add_serve_command,    add_server_command,     add_exec_command,
-    add_env_command,      add_stop_command,       add_status_command,
-    add_health_command,   add_bucket_command,     add_volume_command,
-    add_snapshot_command, add_drive_command,      add_key_command,
-    add_worker_command,   add_scrub_command,      add_verify_command,
-    add_account_command,  add_user_command,       add_explain_access_command,
-    add_compare_command,  add_crash_test_command, add_fault_test_command,
-    add_inspect_command,  add_durability_command, add_completion_command,
-    add_manual_command,   add_move_command,       add_instance_command,
-    add_azurite_command,  add_fake_gcs_command,   add_trace_command,
-    add_cost_command,     add_reset_command,      add_clock_command,
-    add_fault_command,    add_profile_command,    add_watch_command,
-    add_events_command,   add_operations_command, add_version_command,
-    add_session_command,  add_state_command,
+struct CommandEntry {
+  std::string_view names;  // of the commands that `add` declares, with spaces between
+  AddCommand add;
+};
+
+// base/help_groups.cc has the order of the help.
+constexpr auto kCommands = std::to_array<CommandEntry>({
+    {"serve", add_serve_command},
+    {"server", add_server_command},
+    {"exec", add_exec_command},
+    {"env", add_env_command},
+    {"stop", add_stop_command},
+    {"status", add_status_command},
+    {"health", add_health_command},
+    {"bucket", add_bucket_command},
+    {"volume", add_volume_command},
+    {"snapshot", add_snapshot_command},
+    {"drive", add_drive_command},
+    {"key", add_key_command},
+    {"worker", add_worker_command},
+    {"scrub", add_scrub_command},
+    {"verify", add_verify_command},
+    {"account", add_account_command},
+    {"user", add_user_command},
+    {"explain-access", add_explain_access_command},
+    {"compare", add_compare_command},
+    {"crash-test crash-test-subprocess", add_crash_test_command},
+    {"fault-test", add_fault_test_command},
+    {"inspect", add_inspect_command},
+    {"durability", add_durability_command},
+    {"completion", add_completion_command},
+    {"manual", add_manual_command},
+    {"move", add_move_command},
+    {"instance", add_instance_command},
+    {"azurite azurite-blob", add_azurite_command},
+    {"fake-gcs-server", add_fake_gcs_command},
+    {"trace", add_trace_command},
+    {"cost", add_cost_command},
+    {"reset", add_reset_command},
+    {"clock", add_clock_command},
+    {"fault", add_fault_command},
+    {"profile", add_profile_command},
+    {"watch", add_watch_command},
+    {"events", add_events_command},
+    {"operations", add_operations_command},
+    {"version", add_version_command},
+    {"session", add_session_command},
+    {"state", add_state_command},
 });
 
 constexpr const char* kProgramDescription =
@@ -55,14 +86,19 @@ constexpr const char* kProgramFooter =
     "Exit status: 0 done, 1 failed, 2 wrong usage or configuration, 3 no server responds,\n"
     "4 the data folder is in use by another server.";
 
-// Declaring every option takes a tenth of a server's start, so this stops at the wanted command.
-void add_commands(CLI::App& program, CommandAction& chosen, const std::string& wanted) {
+// Declaring all commands takes longer than most of them run, so this declares only the one that the
+// arguments name, if it needs no others.
+void add_commands(CLI::App& program, CommandAction& chosen,
+                  const std::vector<std::string>& arguments) {
+  const std::string wanted = arguments.empty() ? "" : arguments.front();
+  if (wanted == "--version" && arguments.size() == 1) return;
   const bool describes_all = wanted == "completion" || wanted == "manual";
-  const auto is_wanted = [&](CLI::App* command) { return command->get_name() == wanted; };
-  for (const AddCommand add : kCommands) {
+  for (const auto& [names, add] : kCommands) {
+    if (describes_all || !has_word(names, wanted)) continue;
     add(program, chosen);
-    if (!describes_all && !program.get_subcommands(is_wanted).empty()) return;
+    return;
   }
+  for (const CommandEntry& command : kCommands) command.add(program, chosen);
   CLI::App* help = program.add_subcommand("help", "Show the options and examples of a command");
   help->add_option("COMMAND")->description("A command, with or without one of its subcommands");
   help->footer("Examples:\n  strata help serve\n  strata help volume resize");
@@ -171,7 +207,7 @@ ExitCode run_command_line(std::vector<std::string> arguments, CommandLineMode mo
   rewrite_other_programs(arguments);
   std::vector<std::string> common_options = take_common_options(arguments, 0);
   rewrite_help(arguments);
-  add_commands(program, chosen, arguments.empty() ? "" : arguments.front());
+  add_commands(program, chosen, arguments);
   program.footer(kProgramFooter);  // only now, or the commands would inherit it
   add_aliases(program);
   insert_common_options(program, std::move(common_options), arguments);
