@@ -7,6 +7,8 @@
 
 #include "common/base/codec/text.h"
 #include "common/base/log.h"
+#include "common/base/thread.h"
+#include "common/gateway/parameter_table.h"
 #include "objstore/api/s3/delivery/access_log.h"
 #include "objstore/services/events/hub.h"
 #include "objstore/services/events/report.h"
@@ -37,7 +39,12 @@ Server::~Server() = default;
 Result<std::unique_ptr<Server>> Server::start(ServeOptions options, Credentials credentials,
                                               InitScripts& scripts) {
   std::unique_ptr<Server> self(new Server(std::move(options), std::move(credentials), scripts));
-  TRY(self->open_storage());
+  // The first request would wait milliseconds for this table. Without a thread, it still does.
+  Result<std::thread> parser =
+      start_thread("the server", [] { (void)gateway::ParameterTable::of(gateway::kS3Api); });
+  const Status opened = self->open_storage();
+  if (parser.ok()) parser->join();
+  TRY(opened);
   TRY(self->open_control());
   TRY(self->bind_and_serve());
   self->ready_ms_.store(process_age().count(), std::memory_order_relaxed);
