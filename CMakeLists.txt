@@ -34,6 +34,7 @@ include(strata_dependencies)
 include(strata_precompiled)
 include(strata_library)
 include(strata_units)
+include(strata_archives)
 include(strata_clangd)
 
 strata_add_libraries(common objstore blockdev)

@@ -3,6 +3,8 @@
 # come from and of those that are compiled into the program, with a list of their versions and where their sources are.
 set -euo pipefail
 compiled_in=(/usr/include/{boost/version.hpp,CLI/CLI.hpp,nlohmann/json.hpp} /usr/share/nodejs/react{,-dom}/package.json)
+# Those of cmake/strata_archives.cmake.
+compiled_in+=(/usr/include/{rocksdb/db,snappy,zlib,bzlib,lz4,zstd,re2/re2,argon2,liburing,gperftools/tcmalloc}.h /usr/include/pugixml.hpp)
 if [ "$1" = --without-program ]; then
   compiled_in=()
   shift

@@ -14,7 +14,11 @@ strata_library(strata_program WITHOUT main.cc DEPS strata_cli strata_exec strata
 # The units are linked in their own order, which an archive would not keep.
 get_property(unit_objects GLOBAL PROPERTY unit_objects)
 add_executable(strata main.cc)
-target_link_libraries(strata PRIVATE ${unit_objects} strata_flags strata_program strata_serve)
+target_link_libraries(strata PRIVATE ${unit_objects})
+if(unit_objects AND NOT STRATA_SANITIZE)
+  strata_link_archives(strata)
+endif()
+target_link_libraries(strata PRIVATE strata_flags strata_program strata_serve)
 if(NOT STRATA_SANITIZE)  # sanitizers bring an allocator of their own
   pkg_check_modules(TCMALLOC REQUIRED IMPORTED_TARGET libtcmalloc_minimal)
   target_link_libraries(strata PRIVATE PkgConfig::TCMALLOC)
