@@ -26,13 +26,14 @@ class Benchmark:
 MOTO_VERSION = [sys.executable, "-c", "import moto; print('moto', moto.__version__)"]
 BENCHMARKS = {
     "object": Benchmark(tables.of_rows, "--runs 3 --seconds 2 --rows put-small,get-small,get-large,put-large,"
-                        "put-medium,threads-get-small,threads-put-small,google-get,google-put,azure-get,azure-put"),
+                        "put-medium,put-get-cpu,threads-get-small,threads-put-small,google-get,google-put,"
+                        "azure-get,azure-put"),
     "block": Benchmark(tables.of_rows, "--runs 3 --seconds 2 --rows read-32,write-32,read-1,write-1,page-cache-read-32,"
                        "page-cache-write-32,memory-read-32,memory-write-32,sequential-read,sequential-write,"
                        "raw-read-32,flush-32,flush-32x1,threads-read-32,threads-write-32,vhost-memory-read,"
                        "vhost-raw-read,vhost-raw-write"),
     "peers": Benchmark(tables.of_peers, "--kind object --runs 3 --seconds 2 "
-                       "--only strata,strata-temporary,minio,minio-one-drive,garage,seaweedfs"),
+                       "--only strata,strata-one-copy,strata-temporary,minio,minio-one-drive,garage,seaweedfs"),
     "startup": Benchmark(tables.as_printed, writes_report=False,
                          tools={"minio": ["minio", "--version"], "moto": MOTO_VERSION}),
     "ceph": Benchmark(tables.without_goals, "--seconds 2", writes_report=False,

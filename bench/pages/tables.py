@@ -24,13 +24,14 @@ def plain_number(value: float | None) -> str:
 
 
 def of_rows(report: Report) -> str:
-    """The rows that compare two rates. Those about a row's CPU or latency are its columns."""
+    """The rows that compare two rates, or the CPU times of two jobs."""
     rows = []
     for row in report["rows"]:
         if row["unit"] not in ("ops/s", "B/s") or row["reached_unit"] != "x":
             continue
         sides = row["ours"], row["other"]
-        ratios = [ours["value"] / other["value"] for ours, other in zip(*sides)]
+        field = "server_cpu_us" if row["title"].endswith(": CPU") else "value"
+        ratios = [ours[field] / other[field] for ours, other in zip(*sides)]
         ours, other = (number(median_of(side, "value"), row["unit"]) for side in sides)
         rows.append([row["title"] + (" †" if row["busy_share"] > BUSY_SHARE_MAX else ""), ours,
                      OTHER_SIDES.get(row["against"], row["against"]), other,

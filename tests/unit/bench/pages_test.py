@@ -35,6 +35,10 @@ class Tables(unittest.TestCase):
         self.assertEqual(table.splitlines()[2:],
                          ["| GET | 400 ops/s | nginx | 200 ops/s | **2.00** (1.00 to 3.00) | 12.3 / - |"])
 
+    def test_a_row_about_cpu_has_the_range_of_the_cpu_ratio(self):
+        cpu = row("PUT: CPU", [100], []) | {"other": [{"value": 700, "server_cpu_us": 6.17}]}
+        self.assertIn("**2.00** (2.00 to 2.00)", tables.of_rows({"rows": [cpu]}))
+
     def test_a_disturbed_row_is_marked(self):
         table = tables.of_rows({"rows": [row("GET", [1], [1], busy=0.3)]})
         self.assertIn("| GET † |", table)
