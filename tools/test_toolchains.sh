@@ -34,7 +34,7 @@ install_debian() {
 # inside ROOT COMMAND...
 inside() {
   # shellcheck disable=SC2016 # for the inner shell
-  unshare --mount bash -euc 'mount --bind "$0" "$0"; mount -t proc proc "$0/proc"; mount --rbind /dev "$0/dev"
+  tools/own_mounts.sh bash -euc 'mount --bind "$0" "$0"; mount -t proc proc "$0/proc"; mount --rbind /dev "$0/dev"
     mount --rbind /sys "$0/sys"; exec chroot "$0" "$@"' "$@"
 }
 

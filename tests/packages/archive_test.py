@@ -9,13 +9,13 @@ import tempfile
 import unittest
 
 import three_uses
-from artefacts import LOAD_LIBCURL, build, run, wait_until
+from artefacts import LOAD_LIBCURL, ROOT, build, run, wait_until
 
 
 def inside(root, *command):
     """The command in that root, with /proc, by which the loader finds the program's folder."""
     script = 'mount -t proc proc "$0/proc" && exec chroot "$0" "$@"'
-    return ["/usr/bin/unshare", "--mount", "/bin/sh", "-c", script, root, *command]
+    return [ROOT / "tools/own_mounts.sh", "/bin/sh", "-c", script, root, *command]
 
 
 class Archive(unittest.TestCase):

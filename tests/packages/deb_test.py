@@ -9,10 +9,11 @@ import tempfile
 import unittest
 
 import three_uses
-from artefacts import build, run, wait_until
+from artefacts import ROOT, build, run, wait_until
 
 INSIDE = "STRATA_DEB_TEST"
 DATA = pathlib.Path("/var/lib/strata")
+OWN_MOUNTS = ROOT / "tools/own_mounts.sh"
 PROGRAM = ["/usr/bin/strata"]
 
 
@@ -77,7 +78,7 @@ def in_overlay(package):
             cp {package} {folder}/root/run/strata-test/strata.deb
             {INSIDE}=/run/strata-test/strata.deb exec chroot {folder}/root {sys.executable} {os.path.abspath(__file__)}
         """
-        return subprocess.run(["unshare", "--mount", "--pid", "--fork", "--net", "bash", "-c", script],
+        return subprocess.run([OWN_MOUNTS, "unshare", "--pid", "--fork", "--net", "bash", "-c", script],
                               check=False).returncode
 
 

@@ -1,0 +1,10 @@
+#!/bin/sh
+# own_mounts.sh COMMAND...: runs it in a mount namespace of its own. Needs root.
+# The namespace begins with a copy of every mount. Copies of the volumes that other tests have mounted would keep their
+# devices in use, so they are dropped first.
+# shellcheck disable=SC2016 # for the inner shell
+exec unshare --mount sh -c '
+  grep -E "^/dev/(loop|nbd|ublkb)" /proc/self/mounts | while read -r _ point _; do
+    case $PWD/ in "${point%/}"/*) ;; *) umount --lazy "$point" 2>/dev/null ;; esac
+  done
+  exec "$@"' sh "$@"
