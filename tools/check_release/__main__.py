@@ -10,7 +10,7 @@ import sys
 import time
 
 from tools.check_release.parts import Part, git, read_parts
-from tools.check_release.results import PASSED, Result, Results
+from tools.check_release.results import PASSED, Result, Results, duration
 from tools.check_release.running import INTERRUPTS, Runner
 
 FOLDER = pathlib.Path("build/check-release")
@@ -20,17 +20,18 @@ INTERRUPTED = 130
 
 def options(parts: dict[str, Part]) -> argparse.Namespace:
     width = max(map(len, parts))
-    listing = "\n".join(f"  {part.name:{width}} {part.minutes:3g}  {part.command}" for part in parts.values())
+    listing = "\n".join(f"  {part.name:{width}} {part.lane or '-':7} {part.minutes:3g}  {part.command}"
+                        for part in parts.values())
     parser = argparse.ArgumentParser(prog="./dev check-release", description=__doc__,
-                                     epilog="parts, with their minutes on two cores:\n" + listing,
+                                     epilog="parts, with their lanes and their minutes on two cores:\n" + listing,
                                      formatter_class=argparse.RawDescriptionHelpFormatter)
     parser.add_argument("names", nargs="*", metavar="PART", help="only these parts")
     parser.add_argument("--table", action="store_true", help="run nothing")
     parser.add_argument("--again", action="store_true", help="also run the parts that have passed")
     parser.add_argument("--minutes", type=float, default=float("inf"), metavar="N",
                         help="begin no part that would usually end more than N minutes from now")
-    parser.add_argument("--jobs", type=int, default=len(os.sched_getaffinity(0)) + 1, metavar="N",
-                        help="run at most N parts side by side (default: one more than there are cores)")
+    parser.add_argument("--jobs", type=int, default=2 * len(os.sched_getaffinity(0)), metavar="N",
+                        help="run at most N parts side by side (default: two for each core)")
     parser.add_argument("--results", type=pathlib.Path, default=FOLDER / "results.json", metavar="FILE",
                         help="where the results are kept (default %(default)s)")
     given = parser.parse_args()
@@ -46,18 +47,20 @@ def run_parts(parts: list[Part], results: Results, given: argparse.Namespace) ->
         results.record(part, result)
         print(f"{part.name}: {result.state}", flush=True)
 
-    def has_time(part: Part) -> bool:
-        return bool((time.monotonic() - began) / 60 + part.minutes <= given.minutes)
+    def is_due(part: Part) -> bool:
+        has_time = (time.monotonic() - began) / 60 + part.minutes <= given.minutes
+        return has_time and not part.missing() and (given.again or results.state(part) != PASSED)
 
     began = time.monotonic()
+    waiting = list(filter(is_due, parts))
     with contextlib.closing(Runner(given.jobs, ended)) as runner:
-        for part in parts:
-            if part.missing() or (results.state(part) == PASSED and not given.again):
+        while waiting:
+            part = runner.first_with_room(waiting)
+            if part is None:
+                runner.wait_for_one()
+                waiting = list(filter(is_due, waiting))
                 continue
-            if has_time(part):
-                runner.wait_for_room(part)
-            if not has_time(part):
-                continue
+            waiting.remove(part)
             commit = git("rev-parse", "HEAD")
             if commit is None or part.changed_since(commit):
                 print(f"{part.name}: not begun: a result belongs to a commit, so commit your changes first", flush=True)
@@ -65,7 +68,8 @@ def run_parts(parts: list[Part], results: Results, given: argparse.Namespace) ->
             log = FOLDER / f"{part.name}.log"
             print(f"{part.name}: about {part.minutes:g} min; the output goes to {log}", flush=True)
             runner.start(part, commit, log)
-        runner.wait()
+        runner.wait_for_all()
+    print(f"This run took {duration(time.monotonic() - began)}")
 
 
 def interrupt_once() -> None:

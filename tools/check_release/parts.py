@@ -24,7 +24,7 @@ class Part:
     covers: Sequence[str] = ()
     needs: Sequence[str] = ()
     skips_fail: bool = False
-    shares: bool = False
+    lane: str = ""  # without one, it runs alone
 
     def missing(self) -> list[str]:
         """What it needs and this machine lacks."""

@@ -17,6 +17,11 @@ class Result:
     state: str  # PASSED, or what went wrong
     counts: str  # the command's own closing line, if it has one
     seconds: float
+    cpu_seconds: float | None = None  # of the processes that it waited for
+
+
+def duration(seconds: float) -> str:
+    return "{} min {} s".format(*divmod(round(seconds), 60))
 
 
 class Results:
@@ -46,15 +51,14 @@ class Results:
         return "not run" if result is None else f"outdated ({result.state})"
 
     def table(self, parts: Iterable[Part]) -> str:
-        rows = [["part", "commit", "result", "time"]]
+        rows = [["part", "commit", "result", "time", "CPU"]]
         for part in parts:
             result = self.by_name.get(part.name)
             if result is None:
-                rows.append([part.name, "-", self.state(part), "-"])
+                rows.append([part.name, "-", self.state(part), "-", "-"])
                 continue
-            minutes, seconds = divmod(round(result.seconds), 60)
             rows.append([part.name, result.commit[:8], ": ".join(filter(None, (self.state(part), result.counts))),
-                         f"{minutes} min {seconds} s"])
+                         duration(result.seconds), "-" if result.cpu_seconds is None else duration(result.cpu_seconds)])
         widths = [max(map(len, column)) for column in zip(*rows)]
         rows.insert(1, ["-" * width for width in widths])
         return "\n".join("| " + " | ".join(map(str.ljust, row, widths)) + " |" for row in rows)

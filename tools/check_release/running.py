@@ -2,13 +2,15 @@
 
 import contextlib
 import functools
+import itertools
 import os
 import pathlib
 import re
+import resource
 import signal
 import subprocess
 import time
-from collections.abc import Callable
+from collections.abc import Callable, Sequence
 
 from tools.check_release.parts import Part
 from tools.check_release.results import PASSED, Result
@@ -21,19 +23,28 @@ INTERRUPTS = (signal.SIGINT, signal.SIGTERM, signal.SIGHUP)
 COUNTS = re.compile(r"^(?:\w+: )?(\d+ passed, (\d+) failed(?:, (\d+) skipped)?)", re.MULTILINE)
 
 
+def _reaped_cpu_seconds() -> float:
+    usage = resource.getrusage(resource.RUSAGE_CHILDREN)
+    return usage.ru_utime + usage.ru_stime
+
+
 class Run:
     """A part's process, in a session of its own."""
 
     def __init__(self, part: Part, commit: str, log: pathlib.Path, unblock: Callable[[], object]) -> None:
         self.part, self.commit, self.log, self.began = part, commit, log, time.monotonic()
+        self.cpu_seconds: float | None = None
         log.parent.mkdir(parents=True, exist_ok=True)
         with open(log, "wb") as output:
             self.process = subprocess.Popen(["bash", "-o", "pipefail", "-c", part.command], stdin=subprocess.DEVNULL,
                                             stdout=output, stderr=output, start_new_session=True, preexec_fn=unblock)
 
     def is_over(self) -> bool:
-        minutes = (time.monotonic() - self.began) / 60
-        return self.process.poll() is not None or minutes > self.part.minutes * TIME_FACTOR_MAX + BUILD_MINUTES
+        before = _reaped_cpu_seconds()
+        if self.process.poll() is not None:
+            self.cpu_seconds = _reaped_cpu_seconds() - before
+            return True
+        return (time.monotonic() - self.began) / 60 > self.part.minutes * TIME_FACTOR_MAX + BUILD_MINUTES
 
     def result(self, status: int | None) -> Result:
         state = {0: PASSED, None: "did not end"}.get(status, "failed")
@@ -42,7 +53,7 @@ class Run:
             state = "failed"
         if self.part.changed_since(self.commit):
             state = "its files changed while it ran"
-        return Result(self.commit, self.part.command, state, counts, time.monotonic() - self.began)
+        return Result(self.commit, self.part.command, state, counts, time.monotonic() - self.began, self.cpu_seconds)
 
 
 def _stop(runs: list[Run]) -> None:
@@ -72,25 +83,39 @@ class Runner:
         self.unblock = functools.partial(signal.pthread_sigmask, signal.SIG_SETMASK,
                                          signal.pthread_sigmask(signal.SIG_BLOCK, self.interrupts))
 
-    def wait_for_room(self, part: Part) -> None:
-        shares = part.shares and all(run.part.shares for run in self.runs)
-        self.wait(self.jobs - 1 if shares else 0)
+    def first_with_room(self, waiting: Sequence[Part]) -> Part | None:
+        """The first that may begin now. No part overtakes one of its own lane, or one that runs alone."""
+        lanes = {run.part.lane for run in self.runs}
+        if not lanes:
+            return waiting[0]
+        if "" in lanes or len(self.runs) >= self.jobs:
+            return None
+        return next((part for part in itertools.takewhile(lambda one: one.lane, waiting) if part.lane not in lanes),
+                    None)
 
     def start(self, part: Part, commit: str, log: pathlib.Path) -> None:
+        self._raise_if_interrupted()
         self.runs.append(Run(part, commit, log, self.unblock))
 
-    def wait(self, runs_max: int = 0) -> None:
-        """Until no more than so many parts run."""
-        while not self.interrupts & signal.sigpending():
-            if len(self.runs) <= runs_max:
-                return
-            for run in list(filter(Run.is_over, self.runs)):
-                status = run.process.returncode
-                _stop([run])
-                self.runs.remove(run)
-                self.ended(run.part, run.result(status))
+    def wait_for_one(self) -> None:
+        """Until a part has ended. One must be running."""
+        while not (over := list(filter(Run.is_over, self.runs))):
+            self._raise_if_interrupted()
             time.sleep(POLL_SECONDS)
-        raise KeyboardInterrupt
+        self._raise_if_interrupted()
+        for run in over:
+            status = run.process.returncode
+            _stop([run])
+            self.runs.remove(run)
+            self.ended(run.part, run.result(status))
+
+    def wait_for_all(self) -> None:
+        while self.runs:
+            self.wait_for_one()
+
+    def _raise_if_interrupted(self) -> None:
+        if self.interrupts & signal.sigpending():
+            raise KeyboardInterrupt
 
     def close(self) -> None:
         try:
