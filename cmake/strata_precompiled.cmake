@@ -33,7 +33,7 @@ endfunction()
 # Gives a target its precompiled headers, and a lower level of optimisation than its preset has. Each level has headers
 # of its own, because GCC applies their level to much of the file. TESTS: with GoogleTest's.
 # HOT: tests spend much of their time in it, so a build for a sanitizer always optimises it.
-#   strata_compile(TARGET [TESTS] [HOT bool] [OPTIMISE -O1 | -Og])
+#   strata_compile(TARGET [TESTS] [HOT bool] [OPTIMISE -O1 | -Og | -O0])
 function(strata_compile target)
   cmake_parse_arguments(ARG "TESTS" "HOT;OPTIMISE" "" ${ARGN})
   if(ARG_HOT AND STRATA_SANITIZE AND CMAKE_BUILD_TYPE STREQUAL "Debug")

@@ -1,4 +1,5 @@
-strata_tests(test_crash LABELS crash DEPS blockdev_device_file blockdev_export_nbd blockdev_device_cipher
+strata_tests(test_crash TCMALLOC LABELS crash
+  DEPS blockdev_device_file blockdev_export_nbd blockdev_device_cipher
   common_base_crypto blockdev_device_layers blockdev_volume_snapshot blockdev_volume_snapshot_repository
   blockdev_volume blockdev_device common_runtime_worker objstore_services_events objstore_object
   objstore_store_local_members objstore_store_local_drive common_runtime_async common_base_metrics common_runtime_ring

@@ -1,3 +1,4 @@
-strata_tests(test_damage LABELS fault DEPS objstore_services_salvage objstore_services_events objstore_services_queues
+strata_tests(test_damage TCMALLOC LABELS fault
+  DEPS objstore_services_salvage objstore_services_events objstore_services_queues
   objstore_object objstore_object_records objstore_store_local_members objstore_store_local_drive common_runtime_async
   common_runtime_ring common_runtime_io common_base_digest common_base_codec common_base)

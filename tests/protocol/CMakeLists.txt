@@ -3,11 +3,7 @@ add_library(protocol_model OBJECT run.cc search.cc serve.cc start.cc world.cc)
 target_link_libraries(protocol_model PUBLIC strata_flags objstore_store_local_protocol objstore_store_local_drive
   common_base_digest common_base fmt::fmt)
 
-strata_tests(test_protocol LABELS model DEPS protocol_model)
-if(NOT STRATA_SANITIZE)  # a third of its time would go into malloc
-  pkg_check_modules(TCMALLOC REQUIRED IMPORTED_TARGET libtcmalloc_minimal)
-  target_link_libraries(protocol_model PUBLIC PkgConfig::TCMALLOC)
-endif()
+strata_tests(test_protocol TCMALLOC LABELS model DEPS protocol_model)
 
 # For tests/clients/drive_histories_test.py.
 add_executable(protocol_histories histories.cc)
