@@ -171,6 +171,7 @@ TEXT
   esac
   shift
 done
+if [ ${#quick[@]} -gt 0 ] && [ -z "${CI:-}" ]; then export STRATA_TEST_QUICK=1; fi
 [ ${#groups[@]} -eq 0 ] || quick=("${without_long[@]}" "${groups[@]}")
 
 # The clients from PyPI, in a folder of their own, made again whenever it differs from the pins.
@@ -189,7 +190,17 @@ ensure_venv() {
     "$venv/bin/pip" install --quiet --disable-pip-version-check --no-deps --target build/$extra --requirement $pins
     cp $pins build/$extra/pins.txt
   done
-  export STRATA_CLIENT_PYTHON=$venv/bin/python3 PATH=$venv/bin:$PATH
+}
+
+# build_and_install TARGET...: pip often waits for the network, so it runs beside the build.
+build_and_install() {
+  local installing
+  { locked venv ensure_venv; ensure_clients; } &
+  installing=$!
+  export STRATA_CLIENT_PYTHON=$PWD/build/venv/bin/python3
+  build_preset "$preset" "$@"
+  wait $installing
+  PATH=$PWD/build/venv/bin:$PATH
 }
 
 # CTest writes its lists of tests when it first reads them. Two runs must not do that at once.
@@ -206,7 +217,7 @@ step() {
 locked program ensure_packages build test page ceph
 if [ "$packages" -gt 0 ]; then
   locked venv ensure_venv
-  exec tools/test_packages.sh
+  PATH=$PWD/build/venv/bin:$PATH exec tools/test_packages.sh
 fi
 
 folder=$(build_folder "$preset")
@@ -236,27 +247,25 @@ if [ "$sweeps" -gt 0 ]; then
   discover_tests
   exec "$python" tools/sweeps.py "$folder" "${filter[@]}"
 fi
-locked venv ensure_venv
 if [ ${#soak[@]} -gt 0 ]; then
-  build_preset "$preset" strata
+  build_and_install strata
   exec build/venv/bin/python3 -m tests.soak "${soak[@]}"
 fi
 if [ "$newest_sdks" -gt 0 ]; then
-  build_preset "$preset" strata
+  build_and_install strata
   exec tools/test_newest_sdks.sh
 fi
 if [ "$released_pools" -gt 0 ]; then
-  build_preset "$preset" strata
+  build_and_install strata
   PYTHONPATH=tests/clients exec build/venv/bin/python3 tests/ceph/released_pools.py
 fi
 if [ ${#released[@]} -gt 0 ]; then
-  build_preset "$preset" strata key_load nbd_load
+  build_and_install strata key_load nbd_load
   tools/build_fio.sh
   PATH=$PWD/build/sdk/bin:$PATH:/usr/sbin:/sbin exec build/venv/bin/python3 "${released[@]}"
 fi
 
-ensure_clients
-build_preset "$preset" all
+build_and_install all
 discover_tests
 if [ "$all" -gt 0 ]; then
   # Debian's toolchains where the machine has none. Its Go and Rust are too old for the SDKs.

@@ -3,6 +3,7 @@
 //   STRATA_TEST_SEED=N        this one, once
 //   STRATA_TEST_NEW_SEEDS=1   new ones
 //   STRATA_TEST_SECONDS=N     new ones, and longer than CI does
+//   STRATA_TEST_QUICK=1       a quarter of the usual time, as in a plain ./dev test outside CI
 #pragma once
 
 #include <gtest/gtest.h>
@@ -40,7 +41,9 @@ template <typename Run>
 int for_seeds(uint64_t seconds, Run run) {
   const bool once = std::getenv("STRATA_TEST_SEED") != nullptr;
   const auto budget = static_cast<std::clock_t>(number_from("STRATA_TEST_SECONDS", seconds));
-  const std::clock_t end = std::clock() + budget * CLOCKS_PER_SEC;
+  const bool quick =
+      std::getenv("STRATA_TEST_QUICK") != nullptr && std::getenv("STRATA_TEST_SECONDS") == nullptr;
+  const std::clock_t end = std::clock() + budget * CLOCKS_PER_SEC / (quick ? 4 : 1);
   uint64_t seed = test_seed();
   int runs = 0;
   for (;; ++seed) {
