@@ -4,11 +4,11 @@ import shlex
 import unittest
 
 from crash_passes_test import SAFE, commands
-from crash_posix_test import MARK, PROMISED, Unprivileged
+from crash_posix_test import MARK, PROMISED, PYTHON, Unprivileged
 
 
 def python(code):
-    return "/usr/bin/python3 -Sc " + shlex.quote("from os import *; import mmap; " + code)
+    return shlex.join([PYTHON, "-Sc", "from os import *; import mmap; " + code])
 
 
 def mapped(steps):

@@ -6,6 +6,7 @@ import shlex
 import shutil
 import signal
 import subprocess
+import sys
 import unittest
 
 from crash_command_test import Runs
@@ -14,6 +15,8 @@ from python_package import run_pytest
 from sanitizers import forward_signal_under_tsan
 from strata_server import BINARY, wait_for
 
+# Root runs the workloads as another user, who may not reach the Python of these tests.
+PYTHON = "/usr/bin/python3" if os.geteuid() == 0 else sys.executable
 MARK = "echo 1 > $CRASH_MARKS"
 PROMISED = '[ "$(cat counter)" -ge "${CRASH_LAST_MARK:-0}" ]'
 NO_FOLDER_SYNC = commands(f"echo 1 > new; sync new; mv new counter; {MARK}", PROMISED)
@@ -176,7 +179,7 @@ class States(Unprivileged):
         mapped = "import mmap, os; mmap.mmap(os.open('sparse', os.O_RDWR), 0)[9000:9999] = b'x' * 999"
         for harm in ("true", "for f in big a/big twin; do echo x 1<> $f; echo y >> $f; done; : > sparse",
                      "mkdir new; mv a b big twin new; ln new/big a; echo x >> a; chmod 0 new locked/file locked .",
-                     "rm -r a b twin; mkdir twin; seq 9 > a", f'/usr/bin/python3 -S -c "{mapped}"'):
+                     "rm -r a b twin; mkdir twin; seq 9 > a", f'{shlex.quote(PYTHON)} -S -c "{mapped}"'):
             self.assertEqual(self.listings(harm), built_anew, harm)
 
     def test_nothing_is_written_through_the_links_of_a_checker(self):
