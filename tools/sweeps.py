@@ -2,6 +2,7 @@
 GoogleTest whose body declares a Sweep (tests/support/sweep.h)."""
 
 import argparse
+import dataclasses
 import os
 import pathlib
 import re
@@ -16,18 +17,25 @@ TEST = re.compile(r"^TEST(?:_F|_P)?\(\s*(\w+),\s*(\w+)\) \{$.*?^\}$", re.MULTILI
 COMMENT = re.compile(r"//.*")
 # An object of that type, and no reference to one.
 SWEEP = re.compile(r"\bSweep\b(?!&)")
-OWN_STRIDE = re.compile(r'"STRATA_TEST_(EXHAUSTIVE|STRIDE)"')
+SLICES = re.compile(r"\bSlices\{(\d+)\}")
+OWN_STRIDE = re.compile(r'"STRATA_TEST_(EXHAUSTIVE|STRIDE|SLICE)"')
 # The time limit of a whole sweep, as a multiple of its sample's limit.
 TIMEOUT_FACTOR = 36
-# For the time that a first run says is left.
-USUAL_SECONDS = 200
+# For the order of a first run, and the time that it says is left.
+USUAL_SECONDS, SLICE_SECONDS = 100, 1200
 # With these, a sweep would leave places out.
-NARROWING = ("STRATA_TEST_STRIDE", "STRATA_TEST_FILE")
+NARROWING = ("STRATA_TEST_STRIDE", "STRATA_TEST_FILE", "STRATA_TEST_SLICE")
 
 
-def find_sweeps(root: pathlib.Path) -> dict[str, pathlib.Path]:
-    """Each one's folder, by Suite.name. Exits if a source samples in a way that would not be found."""
-    sweeps: dict[str, pathlib.Path] = {}
+@dataclasses.dataclass(frozen=True)
+class Sweep:
+    folder: pathlib.Path
+    slices: int
+
+
+def find_sweeps(root: pathlib.Path) -> dict[str, Sweep]:
+    """By Suite.name. Exits if a source samples in a way that would not be found."""
+    sweeps: dict[str, Sweep] = {}
     for file in sorted([*root.glob("tests/**/*.cc"), *root.glob("tests/**/*.h")]):
         path = file.relative_to(root)
         if str(path) == HEADER:
@@ -36,7 +44,10 @@ def find_sweeps(root: pathlib.Path) -> dict[str, pathlib.Path]:
         if SWEEP.search(TEST.sub("", code)) or OWN_STRIDE.search(code):
             sys.exit(f"{path}: declare a Sweep ({HEADER}) in the body of each test that samples, and ask it for the "
                      "stride. Otherwise ./dev test --sweeps cannot find the test.")
-        sweeps |= {f"{test[1]}.{test[2]}": path.parent for test in TEST.finditer(code) if SWEEP.search(test[0])}
+        for test in TEST.finditer(code):
+            if SWEEP.search(test[0]):
+                slices = SLICES.search(test[0])
+                sweeps[f"{test[1]}.{test[2]}"] = Sweep(path.parent, int(slices[1]) if slices else 1)
     return sweeps
 
 
@@ -50,6 +61,13 @@ def with_longer_limit(case: Case) -> Case:
                                    for one in case["properties"]]}
 
 
+def sliced(case: Case, count: int) -> list[Case]:
+    if count == 1:
+        return [case]
+    return [{**case, "name": f"{case['name']}/slice{number}",
+             "command": ["env", f"STRATA_TEST_SLICE={number}", *case["command"]]} for number in range(count)]
+
+
 def main() -> None:
     parser = argparse.ArgumentParser(description=__doc__)
     parser.add_argument("--targets", action="store_true", help="only print the targets that build the sweeps")
@@ -59,21 +77,22 @@ def main() -> None:
     given = parser.parse_args()
     sweeps = find_sweeps(given.root)
     if given.targets:
-        print(*sorted({"program_of_" + "_".join(folder.parts) for folder in sweeps.values()}))
+        print(*sorted({"program_of_" + "_".join(sweep.folder.parts) for sweep in sweeps.values()}))
         return
     cases = [case for case in listed(given.build, []).values() if name_in_source(case) in sweeps]
     if missing := set(sweeps) - set(map(name_in_source, cases)):
         sys.exit(f"no program in {given.build} has these sweeps: {', '.join(sorted(missing))}")
+    cases = [one for case in cases for one in sliced(case, sweeps[name_in_source(case)].slices)]
     # A folder of their own, so that ctest does not expect these times of a plain run.
     folder = given.build / "sweeps"
     times = folder / "Testing/Temporary/CTestCostData.txt"
     if not times.exists():
         times.parent.mkdir(parents=True, exist_ok=True)
-        times.write_text("".join(f"{case['name']} 1 {USUAL_SECONDS}\n" for case in cases))
+        for_first_run = {case["name"]: SLICE_SECONDS if sweeps[name_in_source(case)].slices > 1 else USUAL_SECONDS
+                         for case in cases}
+        times.write_text("".join(f"{name} 1 {seconds}\n" for name, seconds in for_first_run.items()))
     (folder / "CTestTestfile.cmake").write_text("".join(declaration(with_longer_limit(case)) for case in cases))
     environment = {name: value for name, value in os.environ.items() if name not in NARROWING}
-    # One for each core: more would slow down the longest, which ends last.
-    environment.setdefault("CTEST_PARALLEL_LEVEL", str(len(os.sched_getaffinity(0))))
     os.execve(sys.executable, [sys.executable, TOOLS / "report.py", folder, *given.selection],
               environment | {"STRATA_TEST_EXHAUSTIVE": "1"})
 

@@ -94,6 +94,7 @@ class ByteFlip : public ::testing::Test {
         }
       }
       for (const uint64_t at : offsets) {
+        if (!sweep.takes(at)) continue;
         const std::byte mask{static_cast<uint8_t>(1u << random_.below(8))};
         SCOPED_TRACE(path + " byte " + std::to_string(at) + " of " + std::to_string(size) +
                      " mask " + std::to_string(static_cast<int>(mask)) +
@@ -138,7 +139,8 @@ TEST_F(ByteFlip, on_one_of_three_drives_is_never_served_and_is_repaired_or_repor
   KnownStore known(3);
   Disks base;
   known.fill(base, kShortReserveBytes);
-  tests::Sweep sweep;
+  // It often waits for a second, as RocksDB does after a merge that met the damage.
+  tests::Sweep sweep(tests::Slices{3});
   for_bytes(sweep, base, 4, [&](const std::string& path, uint64_t at, std::byte mask) {
     Disks disks = copy_of(base);
     flip(*disks[0], path, at, mask);

@@ -3,6 +3,7 @@
 //
 //   STRATA_TEST_EXHAUSTIVE=1   every place
 //   STRATA_TEST_STRIDE=N       every Nth, where places are taken in strides
+//   STRATA_TEST_SLICE=N        only that slice, from 0, of a sweep that has slices
 #pragma once
 
 #include <gtest/gtest.h>
@@ -16,10 +17,15 @@
 
 namespace strata::tests {
 
+// ./dev test --sweeps shares the places of a long sweep among so many processes.
+struct Slices {
+  uint64_t count = 1;
+};
+
 // Declare it in the body of the test: that is how tools/sweeps.py finds the test.
 class Sweep {
  public:
-  Sweep() = default;
+  explicit Sweep(Slices slices = {}) : slices_(slices.count) {}
   Sweep(const Sweep&) = delete;
   Sweep& operator=(const Sweep&) = delete;
   // Fails the test if nothing fired.
@@ -33,6 +39,10 @@ class Sweep {
   [[nodiscard]] uint64_t stride(uint64_t of_sample, uint64_t of_whole = 1) const {
     return std::max<uint64_t>(1, number_from("STRATA_TEST_STRIDE", whole_ ? of_whole : of_sample));
   }
+  // False if another process tries this place.
+  [[nodiscard]] bool takes(uint64_t place) const {
+    return place % slices_ == number_from("STRATA_TEST_SLICE", place % slices_);
+  }
   // Once for each place. fired: what the test saw, such as that the power went off.
   void count(bool fired) {
     ++tried_;
@@ -41,6 +51,7 @@ class Sweep {
 
  private:
   const bool whole_ = std::getenv("STRATA_TEST_EXHAUSTIVE") != nullptr;
+  const uint64_t slices_;
   size_t tried_ = 0;
   size_t fired_ = 0;
 };

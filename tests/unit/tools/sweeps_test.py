@@ -27,7 +27,8 @@ TEST_P(Cuts,
 PROGRAM = """
 import os, sys
 names = ("STRATA_TEST_EXHAUSTIVE", "STRATA_TEST_STRIDE", "STRATA_TEST_FILE")
-print(sys.argv[1].partition("=")[2], *map(os.environ.get, names), file=open(os.environ["STARTS"], "a"))
+print(sys.argv[1].partition("=")[2], *map(os.environ.get, names), *os.environ.get("STRATA_TEST_SLICE", ""),
+      file=open(os.environ["STARTS"], "a"))
 sys.exit(sys.argv[1].endswith("bad"))
 """
 
@@ -54,7 +55,7 @@ class Sweeps(unittest.TestCase):
         self.write("build/CTestTestfile.cmake", "".join(
             f"add_test({test} {sys.executable} {self.top}/program.py --gtest_filter={test})\n" for test in tests))
         run = sweeps("--root", self.top, self.top / "build", *selection, STARTS=str(self.top / "starts"),
-                     STRATA_TEST_STRIDE="5", STRATA_TEST_FILE="head")
+                     STRATA_TEST_STRIDE="5", STRATA_TEST_FILE="head", STRATA_TEST_SLICE="7")
         return run, sorted((self.top / "starts").read_text().splitlines())
 
     def test_only_the_sweeps_are_built_and_each_runs_whole(self):
@@ -62,6 +63,12 @@ class Sweeps(unittest.TestCase):
         run, starts = self.run_among(["Cuts.plain", "Other.anywhere", "On/Cuts.anywhere/1", "On/Cuts.anywhere/3"])
         self.assertEqual(starts, ["On/Cuts.anywhere/1 1 None None", "On/Cuts.anywhere/3 1 None None"])
         self.assertEqual((run.returncode, run.stdout), (0, "2 passed, 0 failed, 0 skipped\n"))
+
+    def test_each_slice_of_a_sweep_runs_once(self):
+        self.write("tests/other/other_test.cc", "TEST(Other, long) {\n  Sweep sweep(tests::Slices{2});\n}\n")
+        run, starts = self.run_among(["Cuts.anywhere", "Other.long"], "-R", "Other.long")
+        self.assertEqual(starts, ["Other.long 1 None None 0", "Other.long 1 None None 1"])
+        self.assertEqual(run.returncode, 0)
 
     def test_a_sweep_that_fails_fails_the_run_if_it_is_selected(self):
         tests = ["On/Cuts.anywhere/good", "On/Cuts.anywhere/bad"]
