@@ -30,8 +30,8 @@ def options(parts: dict[str, Part]) -> argparse.Namespace:
     parser.add_argument("--again", action="store_true", help="also run the parts that have passed")
     parser.add_argument("--minutes", type=float, default=float("inf"), metavar="N",
                         help="begin no part that would usually end more than N minutes from now")
-    parser.add_argument("--jobs", type=int, default=2 * len(os.sched_getaffinity(0)), metavar="N",
-                        help="run at most N parts side by side (default: two for each core)")
+    parser.add_argument("--jobs", type=int, default=len(os.sched_getaffinity(0)) + 1, metavar="N",
+                        help="run at most N parts side by side (default: one more than there are cores)")
     parser.add_argument("--results", type=pathlib.Path, default=FOLDER / "results.json", metavar="FILE",
                         help="where the results are kept (default %(default)s)")
     given = parser.parse_args()

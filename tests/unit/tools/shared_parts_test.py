@@ -35,6 +35,10 @@ class SharedParts(unittest.TestCase):
         status, ran, _ = self.checkout.check()
         self.assertEqual((status, ran[2:]), (0, ["behind"]))
 
+    def test_no_part_overtakes_one_that_runs_alone(self):
+        self.checkout.parts(first=["true", LEFT], alone=["true"], last=[AFTER.format(2), RIGHT])
+        self.assertEqual(self.checkout.check()[:2], (0, ["first", "alone", "last"]))
+
     def test_a_part_that_has_passed_does_not_keep_lanes_apart(self):
         self.checkout.parts(writer=[WRITE, LEFT], alone=["true"], reader=[READ, RIGHT])
         self.checkout.check("alone")
