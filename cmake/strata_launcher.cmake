@@ -4,7 +4,7 @@ set(launcher "")
 # With tcmalloc, GCC takes 5 % less time and clang 9 %. Only the system's own compiler can load the system's library.
 find_library(STRATA_COMPILER_ALLOCATOR libtcmalloc_minimal.so.4 PATHS /usr/lib/${CMAKE_LIBRARY_ARCHITECTURE}
   NO_DEFAULT_PATH)
-if(STRATA_COMPILER_ALLOCATOR AND CMAKE_CXX_COMPILER MATCHES "^/usr/bin/" AND NOT CMAKE_CROSSCOMPILING)
+if(EXISTS "${STRATA_COMPILER_ALLOCATOR}" AND CMAKE_CXX_COMPILER MATCHES "^/usr/bin/" AND NOT CMAKE_CROSSCOMPILING)
   list(APPEND launcher LD_PRELOAD=${STRATA_COMPILER_ALLOCATOR})
 endif()
 

@@ -5,6 +5,7 @@
 # shellcheck disable=SC2016 # for the inner shell
 exec unshare --mount sh -c '
   grep -E "^/dev/(loop|nbd|ublkb)" /proc/self/mounts | while read -r _ point _; do
-    case $PWD/ in "${point%/}"/*) ;; *) umount --lazy "$point" 2>/dev/null ;; esac
+    point=$(printf %b "$point")  # the kernel writes a space in octal
+    case $(pwd -P)/ in "${point%/}"/*) ;; *) umount --lazy "$point" 2>/dev/null ;; esac
   done
   exec "$@"' sh "$@"

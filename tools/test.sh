@@ -171,6 +171,7 @@ TEXT
   esac
   shift
 done
+unset STRATA_TEST_QUICK
 if [ ${#quick[@]} -gt 0 ] && [ -z "${CI:-}" ]; then export STRATA_TEST_QUICK=1; fi
 [ ${#groups[@]} -eq 0 ] || quick=("${without_long[@]}" "${groups[@]}")
 
@@ -194,12 +195,13 @@ ensure_venv() {
 
 # build_and_install TARGET...: pip often waits for the network, so it runs beside the build.
 build_and_install() {
-  local installing
   { locked venv ensure_venv; ensure_clients; } &
-  installing=$!
+  local installing=$!
+  trap wait EXIT  # after a failed build
   export STRATA_CLIENT_PYTHON=$PWD/build/venv/bin/python3
   build_preset "$preset" "$@"
   wait $installing
+  trap - EXIT
   PATH=$PWD/build/venv/bin:$PATH
 }
 
