@@ -26,8 +26,8 @@ class CloudGrowth : public CloudDisks {
     const SnapshotSpec spec{.description = "", .tags = {}, .token = token};
     auto made = snapshots_.begin_upload(kOwner, kGiB, "", std::chrono::minutes(10), spec).value();
     if (made.complete) return made;
-    const ByteVector data(blocks == 0 ? 0 : repository::kChunkBytes, std::byte(token.front()));
     for (uint64_t i = 0; i < blocks; ++i) {
+      const ByteVector data(repository::kChunkBytes, std::byte(token.front()));
       EXPECT_TRUE(uploads_.put(made.name, i, repository::chunk_id(data), data).ok());
     }
     EXPECT_TRUE(snapshots_.complete_upload(made, {blocks, {}}).ok());

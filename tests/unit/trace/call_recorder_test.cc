@@ -66,7 +66,8 @@ TEST(CallRecorder, OnlyRealSyncsCount) {
 pwrite(open("f", O_WRONLY | O_DSYNC | O_APPEND), b"a", 0)
 write(open("f", O_WRONLY | O_SYNC), b"b")
 f = open("f", O_RDWR)
-pwritev(f, [b"c"], 5, RWF_DSYNC)
+data = ctypes.create_string_buffer(b"c")
+libc.pwritev2(f, struct.pack("PN", ctypes.addressof(data), 1), 1, ctypes.c_long(5), RWF_DSYNC)
 write(f, b"d")
 libc.sync_file_range(f, 0, 0, 7)
 assert libc.fsync(open("f", O_PATH)) == -1

@@ -5,12 +5,14 @@ import mmap
 import os
 import random
 import socket
+import struct
 import sys
 import threading
 
 LIBC = ctypes.CDLL(None)
 AT_FDCWD = -100
 AT_SYMLINK_FOLLOW = 0x400
+RWF_APPEND = 0x10
 
 
 class Caller:
@@ -49,6 +51,18 @@ class Caller:
             length = os.write(sink, self.data()[:4096])
             os.splice(source, self.file(), length, offset_dst=self.random.choice([None, self.number()]))
 
+    # conda-forge's Python has neither of these two calls.
+    def pwritev2(self):
+        file, data = self.file(), self.data()
+        buffer = ctypes.create_string_buffer(data)
+        offset, flags = self.random.choice([-1, self.number()]), self.random.choice([0, RWF_APPEND])
+        LIBC.pwritev2(file, struct.pack("PN", ctypes.addressof(buffer), len(data)), 1, ctypes.c_long(offset), flags)
+
+    def copy_file_range(self):
+        source, sink, length = self.file(), self.file(), ctypes.c_size_t(self.number())
+        to = self.random.choice([None, ctypes.byref(ctypes.c_long(self.number()))])
+        LIBC.copy_file_range(source, ctypes.byref(ctypes.c_long(0)), sink, to, length, 0)
+
     def store(self):
         with mmap.mmap(self.file(), 0) as mapping:
             mapping[self.random.randrange(len(mapping))] ^= 0x55
@@ -64,10 +78,10 @@ class Caller:
             lambda: os.write(self.file(), self.data()),
             lambda: os.pwrite(self.file(), self.data(), self.number()),
             lambda: os.writev(self.file(), [self.data(), self.data()]),
-            lambda: os.pwritev(self.file(), [self.data()], choice([-1, self.number()]), choice([0, os.RWF_APPEND])),
+            self.pwritev2,
             lambda: os.lseek(self.file(), self.number(), os.SEEK_SET),
             lambda: os.sendfile(self.file(), self.file(), 0, self.number()),
-            lambda: os.copy_file_range(self.file(), self.file(), self.number(), 0, choice([None, self.number()])),
+            self.copy_file_range,
             lambda: os.ftruncate(self.file(), self.number()),
             lambda: os.truncate(choice([self.path(), f"/dev/fd/{self.file()}"]), self.number()),
             lambda: LIBC.fallocate(self.file(), choice([0, 1, 3, 8, 16, 32]), long(self.number()), long(self.number())),

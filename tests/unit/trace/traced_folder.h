@@ -40,10 +40,11 @@ inline std::string whole_file(const std::string& path) {
   return text.str();
 }
 
-// A command that runs the code with the names of the module os, and libc.
+// A command that runs the code with the names of the module os, and libc. conda-forge's Python
+// is built for an old C library, and lacks RWF_DSYNC.
 inline std::string python_command(const std::string& code) {
   return "python3 -S - <<'END'\nimport ctypes, mmap, struct\nfrom os import *\nlibc = "
-         "ctypes.CDLL(None, use_errno=True)\n" +
+         "ctypes.CDLL(None, use_errno=True)\nRWF_DSYNC = 2\n" +
          code + "\nEND\n";
 }
 
