@@ -16,7 +16,7 @@ from sanitizers import forward_signal_under_tsan
 from strata_server import BINARY, wait_for
 
 # Root runs the workloads as another user, who may not reach the Python of these tests.
-PYTHON = "/usr/bin/python3" if os.geteuid() == 0 else sys.executable
+PYTHON = "/usr/bin/python3" if os.geteuid() == 0 and os.path.exists("/usr/bin/python3") else sys.executable
 MARK = "echo 1 > $CRASH_MARKS"
 PROMISED = '[ "$(cat counter)" -ge "${CRASH_LAST_MARK:-0}" ]'
 NO_FOLDER_SYNC = commands(f"echo 1 > new; sync new; mv new counter; {MARK}", PROMISED)
@@ -179,8 +179,10 @@ class States(Unprivileged):
         mapped = "import mmap, os; mmap.mmap(os.open('sparse', os.O_RDWR), 0)[9000:9999] = b'x' * 999"
         for harm in ("true", "for f in big a/big twin; do echo x 1<> $f; echo y >> $f; done; : > sparse",
                      "mkdir new; mv a b big twin new; ln new/big a; echo x >> a; chmod 0 new locked/file locked .",
-                     "rm -r a b twin; mkdir twin; seq 9 > a", f'{shlex.quote(PYTHON)} -S -c "{mapped}"'):
+                     "rm -r a b twin; mkdir twin; seq 9 > a",
+                     f'{shlex.quote(PYTHON)} -S -c "{mapped}" && touch $HOME/mapped'):
             self.assertEqual(self.listings(harm), built_anew, harm)
+        self.assertTrue((self.outside / "mapped").exists())
 
     def test_nothing_is_written_through_the_links_of_a_checker(self):
         (self.outside / "file").write_text("mine")
