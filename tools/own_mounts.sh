@@ -4,8 +4,9 @@
 # devices in use, so they are dropped first.
 # shellcheck disable=SC2016 # for the inner shell
 exec unshare --mount sh -c '
-  grep -E "^/dev/(loop|nbd|ublkb)" /proc/self/mounts | while read -r _ point _; do
-    point=$(printf %b "$point")  # the kernel writes a space in octal
+  # The kernel writes a space as three octal digits, and %b wants a zero before them.
+  grep -E "^/dev/(loop|nbd|ublkb)" /proc/self/mounts | sed "s/[\\]/&0/g" | while read -r _ point _; do
+    point=$(printf %b "$point")
     case $(pwd -P)/ in "${point%/}"/*) ;; *) umount --lazy "$point" 2>/dev/null ;; esac
   done
   exec "$@"' sh "$@"

@@ -68,6 +68,15 @@ def sliced(case: Case, count: int) -> list[Case]:
              "command": ["env", f"STRATA_TEST_SLICE={number}", *case["command"]]} for number in range(count)]
 
 
+def expect_times(folder: pathlib.Path, seconds: dict[str, int]) -> None:
+    """For the cases that have not run there yet, which ctest would otherwise start last."""
+    file = folder / "Testing/Temporary/CTestCostData.txt"
+    file.parent.mkdir(parents=True, exist_ok=True)
+    before = file.read_text() if file.exists() else ""
+    known = {line.partition(" ")[0] for line in before.splitlines()}
+    file.write_text("".join(f"{name} 1 {time}\n" for name, time in seconds.items() if name not in known) + before)
+
+
 def main() -> None:
     parser = argparse.ArgumentParser(description=__doc__)
     parser.add_argument("--targets", action="store_true", help="only print the targets that build the sweeps")
@@ -85,12 +94,8 @@ def main() -> None:
     cases = [one for case in cases for one in sliced(case, sweeps[name_in_source(case)].slices)]
     # A folder of their own, so that ctest does not expect these times of a plain run.
     folder = given.build / "sweeps"
-    times = folder / "Testing/Temporary/CTestCostData.txt"
-    if not times.exists():
-        times.parent.mkdir(parents=True, exist_ok=True)
-        for_first_run = {case["name"]: SLICE_SECONDS if sweeps[name_in_source(case)].slices > 1 else USUAL_SECONDS
-                         for case in cases}
-        times.write_text("".join(f"{name} 1 {seconds}\n" for name, seconds in for_first_run.items()))
+    expect_times(folder, {case["name"]: SLICE_SECONDS if sweeps[name_in_source(case)].slices > 1 else USUAL_SECONDS
+                          for case in cases})
     (folder / "CTestTestfile.cmake").write_text("".join(declaration(with_longer_limit(case)) for case in cases))
     environment = {name: value for name, value in os.environ.items() if name not in NARROWING}
     os.execve(sys.executable, [sys.executable, TOOLS / "report.py", folder, *given.selection],

@@ -9,6 +9,8 @@ source tools/clients.sh
 # After ./dev env, these lead to the user's own server.
 unset STRATA_DATA STRATA_CONTROL_URL STRATA_NBD_URL STORAGE_EMULATOR_HOST AZURE_STORAGE_CONNECTION_STRING \
   GOOGLE_CLOUD_PROJECT "${!AWS_@}" "${!CLOUDSDK_API_@}" "${!CLOUDSDK_AUTH_@}" CLOUDSDK_CORE_PROJECT
+# The tools set these themselves. Inherited, they would shorten a run without a word.
+unset STRATA_TEST_QUICK STRATA_TEST_SLICE
 
 fix_seeds() {
   # RapidCheck draws a seed unless it is given one. Of two, the later counts.
@@ -171,7 +173,6 @@ TEXT
   esac
   shift
 done
-unset STRATA_TEST_QUICK
 if [ ${#quick[@]} -gt 0 ] && [ -z "${CI:-}" ]; then export STRATA_TEST_QUICK=1; fi
 [ ${#groups[@]} -eq 0 ] || quick=("${without_long[@]}" "${groups[@]}")
 
