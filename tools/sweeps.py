@@ -73,7 +73,7 @@ def expect_times(folder: pathlib.Path, seconds: dict[str, int]) -> None:
     file = folder / "Testing/Temporary/CTestCostData.txt"
     file.parent.mkdir(parents=True, exist_ok=True)
     before = file.read_text() if file.exists() else ""
-    known = {line.partition(" ")[0] for line in before.splitlines()}
+    known = {line.rsplit(" ", 2)[0] for line in before.splitlines()}
     file.write_text("".join(f"{name} 1 {time}\n" for name, time in seconds.items() if name not in known) + before)
 
 

@@ -55,7 +55,7 @@ class Sweeps(unittest.TestCase):
         self.write("build/CTestTestfile.cmake", "".join(
             f"add_test({test} {sys.executable} {self.top}/program.py --gtest_filter={test})\n" for test in tests))
         run = sweeps("--root", self.top, self.top / "build", *selection, STARTS=str(self.top / "starts"),
-                     STRATA_TEST_STRIDE="5", STRATA_TEST_FILE="head", STRATA_TEST_SLICE="7")
+                     STRATA_TEST_STRIDE="5", STRATA_TEST_FILE="head", STRATA_TEST_SLICE="7", CTEST_PARALLEL_LEVEL="2")
         return run, sorted((self.top / "starts").read_text().splitlines())
 
     def test_only_the_sweeps_are_built_and_each_runs_whole(self):
@@ -69,6 +69,13 @@ class Sweeps(unittest.TestCase):
         run, starts = self.run_among(["Cuts.anywhere", "Other.long"], "-R", "Other.long")
         self.assertEqual(starts, ["Other.long 1 None None 0", "Other.long 1 None None 1"])
         self.assertEqual(run.returncode, 0)
+
+    def test_a_new_slice_starts_before_the_sweeps_that_have_run(self):
+        self.run_among(["Cuts.anywhere"])
+        self.write("tests/other/other_test.cc", "TEST(Other, long) {\n  Sweep sweep(tests::Slices{2});\n}\n")
+        self.run_among(["Cuts.anywhere", "Other.long"])
+        log = (self.top / "build/sweeps/tests.log").read_text()
+        self.assertLess(log.index("Other.long/slice0"), log.index("Cuts.anywhere"))
 
     def test_a_sweep_that_fails_fails_the_run_if_it_is_selected(self):
         tests = ["On/Cuts.anywhere/good", "On/Cuts.anywhere/bad"]
