@@ -3,10 +3,10 @@
 
 #include <CLI/CLI.hpp>
 
+#include "common/base/plural.h"
 #include "objstore/object/records/names.h"
 #include "strata/base/bucket_url.h"
 #include "strata/base/control_client.h"
-#include "strata/base/plural.h"
 #include "strata/base/terminal.h"
 #include "strata/base/time_text.h"
 #include "strata/cli/client_command.h"

@@ -8,10 +8,10 @@
 #include <thread>
 
 #include "common/base/parse.h"
+#include "common/base/plural.h"
 #include "common/base/user_input.h"
 #include "strata/base/control_client.h"
 #include "strata/base/drive_list.h"
-#include "strata/base/plural.h"
 #include "strata/base/terminal.h"
 #include "strata/cli/client_command.h"
 #include "strata/routes/workers.h"

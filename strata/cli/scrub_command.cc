@@ -5,7 +5,7 @@
 #include <memory>
 
 #include "common/base/parse.h"
-#include "strata/base/plural.h"
+#include "common/base/plural.h"
 #include "strata/base/time_text.h"
 #include "strata/cli/client_command.h"
 #include "strata/routes/workers.h"

@@ -1,7 +1,7 @@
 // strata state: save the data of a server that runs with --testing, and return to it.
 #include <filesystem>
 
-#include "strata/base/plural.h"
+#include "common/base/plural.h"
 #include "strata/base/time_text.h"
 #include "strata/cli/client_command.h"
 #include "strata/routes/states.h"

@@ -5,9 +5,9 @@
 
 #include "common/base/bytes.h"
 #include "common/base/parse.h"
+#include "common/base/plural.h"
 #include "common/gateway/faults/dead_rules.h"
 #include "strata/base/bucket_url.h"
-#include "strata/base/plural.h"
 #include "strata/base/terminal.h"
 
 namespace strata::app {

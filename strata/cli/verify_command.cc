@@ -4,9 +4,9 @@
 #include <memory>
 
 #include "common/base/parse.h"
+#include "common/base/plural.h"
 #include "strata/base/bucket_url.h"
 #include "strata/base/control_client.h"
-#include "strata/base/plural.h"
 #include "strata/base/progress_line.h"
 #include "strata/base/terminal.h"
 #include "strata/base/time_text.h"

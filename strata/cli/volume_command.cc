@@ -8,8 +8,8 @@
 
 #include "blockdev/volume/catalog.h"
 #include "common/base/parse.h"
+#include "common/base/plural.h"
 #include "strata/base/control_client.h"
-#include "strata/base/plural.h"
 #include "strata/base/terminal.h"
 #include "strata/base/time_text.h"
 #include "strata/cli/client_command.h"

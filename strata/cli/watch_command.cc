@@ -1,10 +1,10 @@
 // strata watch: print bucket events as they happen.
 #include "common/base/deadline.h"
 #include "common/base/parse.h"
+#include "common/base/plural.h"
 #include "common/base/strings.h"
 #include "objstore/services/notifications/watch.h"
 #include "strata/base/bucket_url.h"
-#include "strata/base/plural.h"
 #include "strata/base/terminal.h"
 #include "strata/base/value_checks.h"
 #include "strata/cli/client_command.h"

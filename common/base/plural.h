@@ -5,7 +5,7 @@
 #include <string>
 #include <string_view>
 
-namespace strata::app {
+namespace strata {
 
 // "1 object", "2 objects". plural: the noun with an s if it is left out.
 [[nodiscard]] inline std::string count_of(uint64_t count, std::string_view noun,
@@ -15,4 +15,4 @@ namespace strata::app {
   return plural.empty() ? text.append(noun).append("s") : text.append(plural);
 }
 
-}  // namespace strata::app
+}  // namespace strata
