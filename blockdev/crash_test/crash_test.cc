@@ -17,6 +17,7 @@
 #include "blockdev/export/host/attachment.h"
 #include "blockdev/export/host/command.h"
 #include "common/base/parse.h"
+#include "common/base/plural.h"
 #include "common/runtime/harness/worker.h"
 
 namespace strata::crash_test {
@@ -232,9 +233,10 @@ class CrashTest {
 
   void note_recording(const PassReport& pass) const {
     const WorkloadCounts& counts = pass.workload;
-    run_.output.note(fmt::format("The recording has {} writes, {} flushes and {} marks ({}).",
-                                 counts.writes, counts.flushes, counts.marks,
-                                 format_size(counts.recording_bytes)));
+    run_.output.note(
+        fmt::format("The recording has {}, {} and {} ({}).", count_of(counts.writes, "write"),
+                    count_of(counts.flushes, "flush", "flushes"), count_of(counts.marks, "mark"),
+                    format_size(counts.recording_bytes)));
   }
 
   // It gets the name of the first, unless a file that this run has not made is there.

@@ -76,6 +76,7 @@ class PosixChecker final : public PassChecker {
   Result<std::optional<FailedState>> check_picked() override {
     TRY_ASSIGN(std::optional<FailedState> failed, check(picked_->cut, picked_->state, picked_at_));
     if (!failed) return failed;
+    harness::Progress(run_.output).announce("A state has failed. Looking for the cause.");
     // The diagnosis finds a simpler cut that fails too, which is the better one to show.
     if (std::optional<FailedState> simpler = diagnose(picked_->cut, *failed)) {
       simpler->diagnosis = std::move(failed->diagnosis);

@@ -24,6 +24,12 @@
 namespace strata::crash_test {
 namespace {
 
+// Databases probe for persistent memory with such an mmap, which fails on every volume.
+bool needs_dax(const seccomp_data& map) {
+  constexpr uint64_t kFlags = MAP_SHARED_VALIDATE | MAP_SYNC;
+  return (map.args[3] & kFlags) == kFlags;
+}
+
 // Its threads and waits end with the process, which the worker kills at the workload's timeout.
 class Stepper {
  public:
@@ -115,7 +121,7 @@ class Stepper {
       }
       if (!changes_volume(operation)) continue;
       if (operation.kind == CallKind::kMap) {
-        note_unseen(Unseen::kMappingSteps, operation.first.path);
+        if (!needs_dax(call.data)) note_unseen(Unseen::kMappingSteps, operation.first.path);
       } else if (text.empty()) {
         text = operation.text(folder_);
       } else {
