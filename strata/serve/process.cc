@@ -125,7 +125,7 @@ void install_waiting_new_handler() noexcept {
   std::set_new_handler(&wait_for_memory);
 }
 
-StopSignals::StopSignals() {
+StopSignals::StopSignals(std::chrono::milliseconds echo) : echo_(echo) {
   sigset_t set = stop_signals();
   sigaddset(&set, kWatchdogSignal);
   pthread_sigmask(SIG_BLOCK, &set, nullptr);
@@ -142,7 +142,9 @@ int StopSignals::wait() {
   const sigset_t set = stop_signals();
   while (true) {
     const int signal = sigwaitinfo(&set, nullptr);
-    if (signal > 0) return signal;
+    if (signal <= 0) continue;
+    echo_ends_ = std::chrono::steady_clock::now() + echo_;
+    return signal;
   }
 }
 
@@ -151,7 +153,11 @@ void StopSignals::exit_hard_after(std::chrono::seconds bound) {
     sigset_t set = stop_signals();
     sigaddset(&set, kWatchdogSignal);
     const timespec wait{.tv_sec = bound.count(), .tv_nsec = 0};
-    const int signal = sigtimedwait(&set, nullptr, &wait);
+    int signal = 0;
+    do {
+      signal = sigtimedwait(&set, nullptr, &wait);
+    } while (signal > 0 && signal != kWatchdogSignal &&
+             std::chrono::steady_clock::now() < echo_ends_);
     if (drained_.load(std::memory_order_acquire)) return;
     // Killing the process is always safe: the next start recovers whatever was in flight.
     log::error("server.exit_hard",

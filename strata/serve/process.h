@@ -37,7 +37,9 @@ void install_waiting_new_handler() noexcept;
 // inherits the blocked signals and only wait() takes them.
 class StopSignals {
  public:
-  StopSignals();
+  // A signal that follows the first within `echo` is no second one: `timeout` sends each to its
+  // child and to its group, and wrappers pass on a Ctrl-C that the terminal has sent to all.
+  explicit StopSignals(std::chrono::milliseconds echo = std::chrono::milliseconds(100));
   StopSignals(const StopSignals&) = delete;
   StopSignals& operator=(const StopSignals&) = delete;
   ~StopSignals();
@@ -48,6 +50,8 @@ class StopSignals {
   void exit_hard_after(std::chrono::seconds bound);
 
  private:
+  const std::chrono::milliseconds echo_;
+  std::chrono::steady_clock::time_point echo_ends_{};
   std::atomic<bool> drained_{false};
   std::thread watchdog_;
 };
