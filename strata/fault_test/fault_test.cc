@@ -133,6 +133,11 @@ class FaultTest {
     // What was found before an interrupt is still worth showing.
     if (done.ok() || failed) show(report);
     if (!done.ok()) harness::show_error(output_, done.error().message);
+    if (const uint64_t passed = report.count(fault_test::Outcome::kPassed);
+        !done.ok() && !failed && passed > 0) {
+      output_.note(fmt::format("Until then, {} had passed and none had failed.",
+                               fault_test::counted(passed, "fault")));
+    }
     return done.ok() && !failed ? ExitCode::kOk : ExitCode::kFailed;
   }
 

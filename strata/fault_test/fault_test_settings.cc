@@ -21,6 +21,17 @@ constexpr uint64_t kFaultJobsMax = 64;
 constexpr size_t kFaultPatternBytesMax = 1024;
 constexpr uint64_t kDayMs = 86'400'000;
 
+// A key may contain commas, so a name reaches to the end of the list.
+std::vector<std::string_view> patterns_in(std::string_view list) {
+  const size_t colon = list.find(':');
+  if (colon == std::string_view::npos) return split(list, ',');
+  const size_t comma = list.rfind(',', colon);
+  if (comma == std::string_view::npos || list.starts_with('*')) return {list};
+  std::vector<std::string_view> patterns = split(list.substr(0, comma), ',');
+  patterns.push_back(list.substr(comma + 1));
+  return patterns;
+}
+
 // A typo must not let a test pass without its fault.
 Result<std::vector<std::string>> read_fault_patterns(std::string_view option,
                                                      const std::vector<std::string>& given) {
@@ -31,9 +42,7 @@ Result<std::vector<std::string>> read_fault_patterns(std::string_view option,
       return Error(Code::kInvalidArgument,
                    fmt::format("{} has at most {} bytes", option, kFaultPatternBytesMax));
     }
-    // A key may contain commas.
-    const bool is_name = text.find(':') != std::string_view::npos;
-    for (const std::string_view pattern : is_name ? std::vector{text} : split(text, ',')) {
+    for (const std::string_view pattern : patterns_in(text)) {
       const std::string_view kind = pattern.substr(0, pattern.find(':'));
       const auto is_meant = [kind](std::string_view one) {
         return access::glob_matches(kind, one);
