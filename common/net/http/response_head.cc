@@ -93,6 +93,8 @@ void write_response_head(const ResponseHead& head, std::optional<uint64_t> lengt
   out.resize(bytes_max);
   HeadWriter to(out.data());
   to.text("HTTP/1.1 ").number(head.status).text(" ").text(reason).text("\r\n");
+  // As on the clouds, the first header is one that no client needs: GDAL loses it.
+  to.text("Date: ").text(date).text("\r\n");
   bool names_server = false;
   for (const auto& [name, value] : head.headers.all()) {
     if (is_own_header(name)) continue;
@@ -103,7 +105,6 @@ void write_response_head(const ResponseHead& head, std::optional<uint64_t> lengt
     names_server = names_server || (name.size() == 6 && ascii_iequals(name, "server"));
     to.name(name).text(": ").value(value).text("\r\n");
   }
-  to.text("Date: ").text(date).text("\r\n");
   if (!names_server) to.text("Server: Strata\r\n");
   if (length) to.text("Content-Length: ").number(*length).text("\r\n");
   if (chunked) to.text("Transfer-Encoding: chunked\r\n");
