@@ -11,6 +11,13 @@
 namespace strata::queues {
 namespace {
 
+// SNS's default for an HTTP endpoint.
+constexpr std::string_view kDeliveryPolicyOfEndpoint =
+    R"({"healthyRetryPolicy":{"minDelayTarget":20,"maxDelayTarget":20,"numRetries":3,)"
+    R"("numMaxDelayRetries":0,"numNoDelayRetries":0,"numMinDelayRetries":0,)"
+    R"("backoffFunction":"linear"},"sicklyRetryPolicy":null,"throttlePolicy":null,)"
+    R"("requestPolicy":{"headerContentType":"text/plain; charset=UTF-8"},"guaranteed":false})";
+
 constexpr size_t kSubscribersMax = 100;  // of a topic
 
 Error no_subscription() {
@@ -192,6 +199,7 @@ Reply get_subscription_attributes(const Call& call) {
   Json& all = result["Attributes"] = described(call.resource, *one);
   for (const auto& attribute : one->attributes) all[attribute.first] = attribute.second;
   if (!all.contains("FilterPolicy")) all.erase("FilterPolicyScope");
+  if (one->protocol != "sqs") all["EffectiveDeliveryPolicy"] = kDeliveryPolicyOfEndpoint;
   all["PendingConfirmation"] = one->pending ? "true" : "false";
   all["ConfirmationWasAuthenticated"] = one->authenticated && !one->pending ? "true" : "false";
   co_return std::move(result);

@@ -12,6 +12,13 @@
 namespace strata::queues {
 namespace {
 
+// SNS's default. Clients read it from every topic.
+constexpr std::string_view kDeliveryPolicyOfTopic =
+    R"({"http":{"defaultHealthyRetryPolicy":{"minDelayTarget":20,"maxDelayTarget":20,)"
+    R"("numRetries":3,"numMaxDelayRetries":0,"numNoDelayRetries":0,"numMinDelayRetries":0,)"
+    R"("backoffFunction":"linear"},"disableSubscriptionOverrides":false,)"
+    R"("defaultRequestPolicy":{"headerContentType":"text/plain; charset=UTF-8"}}})";
+
 // Splits a JSON message into one body per protocol.
 Status split_by_protocol(Publication& one) {
   const Result<Json> texts = parse_message(one.message.body);
@@ -90,6 +97,7 @@ Reply get_topic_attributes(const Call& call) {
   all["SubscriptionsPending"] = std::to_string(pending);
   all["SubscriptionsConfirmed"] = std::to_string(topic.subscribers.size() - pending);
   all["SubscriptionsDeleted"] = "0";
+  all["EffectiveDeliveryPolicy"] = kDeliveryPolicyOfTopic;
   Json result;
   result["Attributes"] = all;
   co_return std::move(result);
