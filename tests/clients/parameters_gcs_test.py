@@ -24,6 +24,11 @@ XML_HEADERS = {
         encryption-kms-key-name hash if-generation-match if-metageneration-match meta-key metadata-directive
         object-lock-mode object-lock-retain-until-date storage-class""",
 }
+OF_S3_CLIENTS = [(operation, "header:x-amz-acl")
+                 for operation in ("PUT Object", "POST Object", "Initiate a multipart upload")]
+OF_S3_CLIENTS += [("PUT Object", f"header:x-amz-{name}") for name in """metadata-directive copy-source
+    copy-source-if-match copy-source-if-modified-since copy-source-if-none-match
+    copy-source-if-unmodified-since""".split()]
 
 
 class Gcs(TableCheck, Emulated):
@@ -31,6 +36,7 @@ class Gcs(TableCheck, Emulated):
     unprobed = {
         ("storage.buckets.getStorageLayout", "query:prefix"): "Only a policy sees it: gcs_effects_test.py has one.",
         ("storage.objects.move", "header:x-goog-gcs-idempotency-token"): "Only a repeat shows it: lake_calls_test.py.",
+        **dict.fromkeys(OF_S3_CLIENTS, "It needs S3's signature: gcs_s3_clients_test.py has that."),
     }
 
     @classmethod

@@ -23,6 +23,7 @@
 #include "objstore/api/gcs/request/signed_body.h"
 #include "objstore/api/gcs/route.h"
 #include "objstore/api/gcs/upload_preview.h"
+#include "objstore/api/gcs/xml/s3_twins.h"
 #include "objstore/api/gcs/xml/xml_headers.h"
 #include "objstore/api/shared/object_handler.h"
 #include "objstore/object/bucket_config/cache/bucket_restrictions.h"
@@ -162,7 +163,12 @@ class GcsProtocol::Handler final : public api::ObjectHandler {
 
   Status authenticate() override {
     TRY_ASSIGN(identity_, protocol_.authenticator_.identify(request_.head));
-    if (form_) TRY(authenticate_form());
+    if (form_) {
+      TRY(authenticate_form());
+    } else if (surface_ == Surface::kXml) {
+      std::optional<http::RequestHead> renamed = with_google_twins(meant_head(), identity_, query_);
+      if (renamed) own_head_ = std::move(renamed);
+    }
     request_.caller = identity_.caller;
     if (identity_.caller.is_anonymous()) request_.hint = identity_.hint;
     return {};

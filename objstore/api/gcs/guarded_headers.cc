@@ -9,6 +9,7 @@
 #include "common/base/strings.h"
 #include "objstore/api/form_upload/form_response.h"
 #include "objstore/api/gcs/request/errors.h"
+#include "objstore/api/gcs/xml/s3_twins.h"
 #include "objstore/api/shared/object_handler.h"
 
 namespace strata::gcs {
@@ -139,11 +140,7 @@ Status check_applied(const OperationInfo& operation, const http::Headers& header
   std::string_view dropped = ignored(kGuardedConditions);
   if (dropped.empty() && operation.method != "DELETE") {
     dropped = ignored(kGuardedSettings);
-    // S3 clients send one of these with every object.
-    if (!is_one_of(headers.get("x-amz-acl"),
-                   {"", "private", "bucket-owner-read", "bucket-owner-full-control"})) {
-      dropped = "x-amz-acl";
-    }
+    if (!is_routine_acl(headers.get("x-amz-acl"))) dropped = "x-amz-acl";
   }
   if (dropped.empty()) return {};
   return not_implemented(std::string(dropped) + " with " + std::string(operation.name));

@@ -111,6 +111,7 @@ constexpr OperationInfo kOperations[] = {
     // The XML API, by the names of its reference.
     {{"GET Service", kLists, "s3:ListAllMyBuckets"}, kXml, "GET", "", "", xml_list_buckets},
     {{"HEAD Bucket", kDescribes, "s3:ListBucket"}, kXml, "HEAD", "*", "", xml_head_bucket},
+    {{"List multipart uploads", kLists.with(gateway::kShortPage), "s3:ListBucketMultipartUploads"}, kXml, "GET", "*", "uploads", xml_list_uploads},
     {{"GET Bucket (List Objects)", kListsObjects, "s3:ListBucket"}, kXml, "GET", "*", "", xml_list_objects},
     {{"PUT Bucket", kAddsBucket, "s3:CreateBucket"}, kXml, "PUT", "*", "", xml_put_bucket, kCreatesBucket},
     {{"DELETE Bucket", kRemovesBucket, "s3:DeleteBucket"}, kXml, "DELETE", "*", "", xml_delete_bucket},
@@ -119,6 +120,7 @@ constexpr OperationInfo kOperations[] = {
     {{"Initiate a multipart upload", kWritesObject.not_idempotent(), "s3:PutObject"}, kXml, "POST", "*/*", "uploads", xml_begin_parts, kAuthorizesItself},
     {{"Upload a part", kWritesPart, "s3:PutObject"}, kXml, "PUT", "*/*", "uploadId", xml_put_part},
     {{"Complete a multipart upload", kWritesObject, "s3:PutObject"}, kXml, "POST", "*/*", "uploadId", xml_complete_parts},
+    {{"List parts", kLists.with(gateway::kShortPage), "s3:ListMultipartUploadParts"}, kXml, "GET", "*/*", "uploadId", xml_list_parts},
     {{"Abort a multipart upload", kDeletes, "s3:AbortMultipartUpload"}, kXml, "DELETE", "*/*", "uploadId", xml_abort_parts},
     {{"POST Object", kContinuesUpload, "s3:PutObject"}, kXml, "PUT", "*/*", "upload_id", continue_upload, kBySession},
     {{"POST Object", kDeletes, "s3:PutObject"}, kXml, "DELETE", "*/*", "upload_id", cancel_upload, kBySession},

@@ -40,11 +40,12 @@ bool is_selected(std::string_view selector, const gateway::Parameters& query) {
 
 // XML API parameters that do not select a subresource.
 constexpr std::string_view kXmlModifiers[] = {
-    "prefix",        "delimiter",      "marker",      "max-keys",
-    "list-type",     "start-after",    "fetch-owner", "continuation-token",
-    "encoding-type", "generation",     "partNumber",  "response-content-type",
-    "userProject",   "GoogleAccessId", "Expires",     "response-content-disposition",
-    "Signature",
+    "prefix",        "delimiter",          "marker",           "max-keys",
+    "list-type",     "start-after",        "fetch-owner",      "continuation-token",
+    "encoding-type", "generation",         "partNumber",       "response-content-type",
+    "userProject",   "GoogleAccessId",     "Expires",          "response-content-disposition",
+    "Signature",     "key-marker",         "upload-id-marker", "max-uploads",
+    "max-parts",     "part-number-marker",
 };
 // XML API parameters that select a subresource of a bucket or object.
 constexpr std::string_view kXmlSubresources[] = {

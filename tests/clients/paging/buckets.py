@@ -125,16 +125,16 @@ def start_upload(bucket, key):
     return bucket.xml("s3", bucket.path(key), {"uploads": ""}, "POST").findtext("UploadId")
 
 
-def uploads(bucket):
+def uploads(bucket, api="s3"):
     for key in bucket.keys + bucket.random.choices(bucket.keys, k=8):
         start_upload(bucket, key)
-    page = s3_pages(bucket, "s3", {"uploads": ""}, "max-uploads", "key-marker",
+    page = s3_pages(bucket, api, {"uploads": ""}, "max-uploads", "key-marker",
                     {"key-marker": "NextKeyMarker", "upload-id-marker": "NextUploadIdMarker"}, ("UploadId",))
     return bucket.listing(page, "prefix delimiter marker",
                           delete=lambda entry: bucket.delete(entry, uploadId=entry.detail[0]))
 
 
-def parts(bucket):
+def parts(bucket, api="s3"):
     upload = start_upload(bucket, "k")
     numbers = [f"{number:05}" for number in (1, 2, 9, 10, 255, 256, 10_000)]
 
@@ -142,8 +142,8 @@ def parts(bucket):
         bucket.put(Entry("k"), uploadId=upload, partNumber=entry.name.lstrip("0"))
 
     def page(query, token):
-        root = bucket.xml("s3", bucket.path("k"), given({"uploadId": upload, "max-parts": query.size,
-                                                         "part-number-marker": token}))
+        root = bucket.xml(api, bucket.path("k"), given({"uploadId": upload, "max-parts": query.size,
+                                                        "part-number-marker": token}))
         return ([Entry(one.text.zfill(5)) for one in root.iter("PartNumber")],
                 root.findtext("IsTruncated") == "true" and root.findtext("NextPartNumberMarker"))
 
@@ -342,6 +342,8 @@ LISTINGS = [(api, operation, on_a_bucket(*how)) for api, operation, *how in [
     ("s3", "ListBuckets", s3_buckets),
     ("gcs", "GET Bucket (List Objects)", objects_v1, "gcs"),
     ("gcs", "GET Bucket (List Objects)", objects_v2, "gcs"),
+    ("gcs", "List multipart uploads", uploads, "gcs"),
+    ("gcs", "List parts", parts, "gcs"),
     ("gcs", "storage.objects.list", gcs_objects),
     ("gcs", "storage.objects.list", gcs_versions),
     ("gcs", "storage.objects.list", gcs_soft_deleted),

@@ -86,6 +86,7 @@ class Scene:
         self.must("PATCH", f"{JSON}/b/listed", {"iamConfiguration": {"uniformBucketLevelAccess": {"enabled": False}}})
         for name in "a", "a", "b%20b", "c/", "c/d":
             self.must("PUT", f"/listed/{name}", b"x")
+            self.must("POST", f"/listed/{name}?uploads=")
 
     def call(self, method, path, usual=(), encode=lambda document: json.dumps(document).encode() if document else b""):
         """Sends the request under test: the usual parameters of its operation, and the scene's."""
@@ -136,6 +137,9 @@ class Scene:
     def make_source(self):
         self.source = self.put("-source")
         return f"{self.home}/{self.name}-source"
+
+    def first_upload(self):
+        return re.findall("<UploadId>(.*?)<", self.must("GET", "/listed?uploads=").body.decode())[0]
 
     def make_key(self):
         made = json.loads(self.must("POST", f"{JSON}/projects/p/hmacKeys?serviceAccountEmail={self.name}").body)
@@ -236,6 +240,13 @@ class Scene:
     def xml(self, operation):
         if operation == "GET Bucket (List Objects)":
             return [self.call("GET", "/listed")]
+        if operation == "List multipart uploads":
+            return [self.call("GET", "/listed", {"query:uploads": ""})]
+        if operation == "List parts":
+            upload = self.first_upload()
+            for number in 1, 2:
+                self.must("PUT", f"/listed/a?uploadId={upload}&partNumber={number}", b"x")
+            return [self.call("GET", "/listed/a", {"query:uploadId": upload})]
         if operation == "PUT Bucket":
             self.parameters["bucket"] = {}
             made = self.call("PUT", f"/{self.name}", {}, lambda one: xml_of("CreateBucketConfiguration", one).encode())

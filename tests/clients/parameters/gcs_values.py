@@ -85,14 +85,15 @@ CONDITIONS = {
     **each("", "body:etag ifGenerationMatch", Case("7", error="412")),
 }
 LISTINGS = {
-    **each("query:", "maxResults pageSize max-keys", Case(1)),
-    **each("query:", "startOffset endOffset marker", Case("b")),
+    **each("query:", "maxResults pageSize max-keys max-uploads max-parts part-number-marker", Case(1)),
+    **each("query:", "startOffset endOffset marker key-marker", Case("b")),
     **each("query:", "includeFoldersAsPrefixes includeTrailingDelimiter", Case("true", {"query:delimiter": "/"})),
     **each("query:", "versions softDeleted fetch-owner showDeletedKeys returnPartialSuccess", Case("true")),
     "query:delimiter": Case("/"),
     "query:pageToken": Case(token("m0\0")),
     "query:continuation-token": Case(token("b"), {"query:list-type": 2}),
     "query:start-after": Case("b", {"query:list-type": 2}),
+    "query:upload-id-marker": Case(Scene.first_upload, {"query:key-marker": "a"}),
     "query:list-type": Case(2),
     "query:encoding-type": Case("url"),
 }
@@ -166,7 +167,6 @@ OBJECTS = {
 ACCESS = {
     **each("query:", "predefinedAcl predefinedDefaultObjectAcl destinationPredefinedAcl", Case("publicRead")),
     "header:x-goog-acl": Case("public-read"),
-    "header:x-amz-acl": Case("private"),
     "entity": Case("allAuthenticatedUsers"),
     "role": Case("OWNER"),
     "body:bindings.role": Case("roles/storage.objectViewer"),

@@ -66,6 +66,10 @@ namespace strata::gcs {
 [[nodiscard]] ResponseTask xml_complete_parts(const Call& call);
 [[nodiscard]] ResponseTask xml_abort_parts(const Call& call);
 
+// xml/xml_multipart_lists.cc
+[[nodiscard]] ResponseTask xml_list_uploads(const Call& call);
+[[nodiscard]] ResponseTask xml_list_parts(const Call& call);
+
 // xml/xml_delete.cc
 [[nodiscard]] ResponseTask xml_delete_objects(const Call& call);
 

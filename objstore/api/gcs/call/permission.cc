@@ -31,8 +31,9 @@ void add_proof_terms(const Call& call, api::ConditionValues& terms) {
 }
 
 bool is_about_an_object(const OperationInfo& row) {
-  return is_one_of(row.action, {"s3:GetObject", "s3:PutObject", "s3:DeleteObject",
-                                "s3:GetObjectAcl", "s3:PutObjectAcl", "s3:AbortMultipartUpload"});
+  return is_one_of(row.action,
+                   {"s3:GetObject", "s3:PutObject", "s3:DeleteObject", "s3:GetObjectAcl",
+                    "s3:PutObjectAcl", "s3:AbortMultipartUpload", "s3:ListMultipartUploadParts"});
 }
 
 void add_precondition_terms(const Call& call, api::ConditionValues& terms) {

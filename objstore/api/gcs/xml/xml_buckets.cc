@@ -24,14 +24,6 @@ constexpr uint64_t kXmlEntryBytes = 2 * kKiB;
 // Google's listings have this namespace, and its multipart uploads S3's.
 constexpr std::string_view kListingNamespace = "http://doc.s3.amazonaws.com/2006-03-01";
 
-bool encodes_names(const Call& call) {
-  return call.query.get("encoding-type") == "url";
-}
-
-std::string listed_name(const Call& call, const std::string& name) {
-  return encodes_names(call) ? codec::uri_encode(name, false) : name;
-}
-
 void write_listed(const Call& call, codec::XmlWriter& xml, const object::ObjectInfo& info) {
   xml.open("Contents").element("Key", listed_name(call, info.key));
   xml.element("Generation", info.generation);

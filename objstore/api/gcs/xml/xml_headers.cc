@@ -4,7 +4,7 @@
 #include <map>
 #include <utility>
 
-#include "common/base/strings.h"
+#include "common/base/codec/text.h"
 #include "common/gateway/ignored.h"
 #include "objstore/api/gcs/call/object_resource.h"
 #include "objstore/api/gcs/call/preconditions.h"
@@ -12,24 +12,18 @@
 #include "objstore/api/gcs/call/storage_class.h"
 #include "objstore/api/gcs/object/named_version.h"
 #include "objstore/api/gcs/request/errors.h"
+#include "objstore/api/gcs/xml/s3_twins.h"
 
 namespace strata::gcs {
 
 namespace {
-// Whoever holds a signed URL must not add to what its signer chose.
-bool is_of_signer(const Call& call, const std::string& header) {
-  if (call.identity.proof != Identity::Proof::kUrl) return true;
-  if (!call.identity.as_for_s3) return false;
-  for (std::string_view names = call.query.get("X-Amz-SignedHeaders"); !names.empty();) {
-    if (take_until(names, ';') == header) return true;
-  }
-  return call.query.has(header);
-}
 
 // Whether an x-amz- header stands in for its x-goog- twin. Reports it otherwise.
 bool takes_s3_header(const Call& call, const std::string& name, bool is_valid) {
-  const std::string twin = "x-goog" + name.substr(name.find('-', 2));
-  if (is_valid && call.head.headers.find(twin) == nullptr && is_of_signer(call, name)) return true;
+  if (is_valid && call.head.headers.find(twin_of(name)) == nullptr &&
+      is_of_signer(call.identity, call.query, name)) {
+    return true;
+  }
   gateway::note_ignored(call.summary, gateway::ParameterLocation::kHeader, name);
   return false;
 }
@@ -78,6 +72,11 @@ async::Task<Result<NewObject>> object_of_headers(const Call& call, std::string_v
   const Json document = document_of_headers(call);
   const std::string_view predefined = headers.get("x-goog-acl");
   CO_TRY(co_await require_write(call, call.object_name, predefined, document, source));
+  // with_google_twins() has renamed those that count.
+  for (const std::string_view left : {"x-amz-acl", "x-amz-metadata-directive"}) {
+    if (headers.find(left) == nullptr) continue;
+    gateway::note_ignored(call.summary, gateway::ParameterLocation::kHeader, left);
+  }
   NewObject object;
   object.name = call.object_name;
   object::Attributes& attributes = object.attributes;
@@ -94,6 +93,14 @@ async::Task<Result<NewObject>> object_of_headers(const Call& call, std::string_v
   apply_default_class(call, document, attributes, object.extras);
   CO_TRY(apply_new_acl(call, predefined, document, object.extras));
   co_return std::move(object);
+}
+
+bool encodes_names(const Call& call) {
+  return call.query.get("encoding-type") == "url";
+}
+
+std::string listed_name(const Call& call, const std::string& name) {
+  return encodes_names(call) ? codec::uri_encode(name, false) : name;
 }
 
 Response xml_response(std::string document) {

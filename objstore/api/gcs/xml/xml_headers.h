@@ -17,6 +17,10 @@ namespace strata::gcs {
 [[nodiscard]] Result<http::RequestHead> head_of_form(const http::RequestHead& post,
                                                      const form_upload::FormFields& form_fields);
 
+// Whether a listing was asked for encoded names, and a name as that listing has it.
+[[nodiscard]] bool encodes_names(const Call& call);
+[[nodiscard]] std::string listed_name(const Call& call, const std::string& name);
+
 [[nodiscard]] Response xml_response(std::string document);
 // S3's clients, which Google serves too, write and read metadata under this prefix.
 inline constexpr std::string_view kS3MetaPrefix = "x-amz-meta-";

@@ -1,4 +1,5 @@
 // The XML API's multipart uploads, which map directly to the object store's.
+#include <algorithm>
 #include <utility>
 
 #include "common/base/codec/text.h"
@@ -38,6 +39,23 @@ Result<std::vector<object::CompletePart>> parse_parts(const Call& call, std::str
     parts.push_back({static_cast<uint32_t>(*number), std::string(etag), {}});
   }
   return parts;
+}
+
+// Barman, like other users of Google's Python classes, completes an upload with the headers that
+// a part has left behind.
+async::Task<Result<bool>> is_crc32c_of_a_part(const Call& call, const std::string& crc32c) {
+  const std::string upload_id(call.query.get("uploadId"));
+  object::ListPartsPage page;
+  do {
+    CO_TRY_ASSIGN(
+        page, co_await call.service.store.list_parts(call.bucket_name, call.object_name, upload_id,
+                                                     page.next_part_number, object::kListKeysMax));
+    for (const object::PartInfo& part : page.parts) {
+      if (std::ranges::count(part.checksums, crc32c, &object::StoredChecksum::value) > 0)
+        co_return true;
+    }
+  } while (page.truncated);
+  co_return false;
 }
 
 }  // namespace
@@ -89,7 +107,14 @@ ResponseTask xml_complete_parts(const Call& call) {
     ExpectedHashes stated;
     CO_TRY(add_expected_hashes(call.head.headers, stated));
     // An object of parts has no MD5.
-    if (stated.crc32c.empty()) {
+    bool is_of_object = !stated.crc32c.empty();
+    if (is_of_object && complete.parts.size() > 1) {
+      // If the upload has ended, complete_upload() knows whether this is a retry.
+      const Result<bool> of_part = co_await is_crc32c_of_a_part(call, stated.crc32c);
+      if (!of_part.ok() && of_part.error().code != Code::kNotFound) co_return of_part.error();
+      is_of_object = of_part.ok() && !*of_part;
+    }
+    if (!is_of_object) {
       gateway::note_ignored(call.summary, gateway::ParameterLocation::kHeader, "x-goog-hash");
     } else {
       complete.checksums.push_back({digest::ChecksumAlgorithm::kCrc32c, stated.crc32c, false, 0});
