@@ -29,8 +29,9 @@ enum class Kind : uint8_t {
   kSnapshots = 16,
   kRestore = 17,
   kReplication = 18,
+  kUpdated = 19,
 };
-constexpr uint8_t kKindsMax = 18;
+constexpr uint8_t kKindsMax = 19;
 constexpr size_t kTagsBytesMax = 16 * kKiB;
 constexpr size_t kReplicationBytesMax = 16 * kKiB;
 constexpr size_t kRetentionBytesMax = 16;
@@ -46,7 +47,7 @@ size_t count_extras(const Extras& extras, const VersionMarks& marks) noexcept {
          (extras.event_hold ? 1u : 0u) + (marks.soft_deleted ? 1u : 0u) +
          (extras.azure.empty() ? 0u : 1u) + (marks.extents ? 1u : 0u) +
          (marks.shares_blobs ? 1u : 0u) + (marks.snapshots ? 1u : 0u) + (extras.restore ? 1u : 0u) +
-         (extras.replication ? 1u : 0u);
+         (extras.replication ? 1u : 0u) + (extras.updated ? 1u : 0u);
 }
 
 void write_extra(RecordWriter& out, Kind kind, std::string_view value) {
@@ -93,6 +94,12 @@ std::string encode_time(WallTime time) {
   RecordWriter out;
   out.time(time);
   return std::move(out).take();
+}
+
+bool decode_time(std::string_view bytes, std::optional<WallTime>& into) {
+  RecordReader in(bytes);
+  into = in.time();
+  return in.ok() && in.at_end();
 }
 
 // Microseconds are appended only if nonzero.
@@ -196,6 +203,7 @@ size_t bytes_max(Kind kind) noexcept {
     case Kind::kMetageneration:
     case Kind::kCustomTime:
     case Kind::kEventHold:
+    case Kind::kUpdated:
       return kRetentionBytesMax;
     case Kind::kSoftDeletion:
     case Kind::kRestore:
@@ -266,6 +274,8 @@ bool take_extra(Kind kind, std::string_view value, Extras& extras, VersionMarks*
       return decode_restore(value, extras.restore);
     case Kind::kReplication:
       return decode_replication(value, extras.replication.emplace());
+    case Kind::kUpdated:
+      return decode_time(value, extras.updated);
   }
   return false;
 }
@@ -294,7 +304,7 @@ bool has_extras(const Extras& extras, const VersionMarks& marks) noexcept {
 bool has_later_extras(const Extras& extras, const VersionMarks& marks) noexcept {
   return marks.metageneration > 1 || extras.custom_time || extras.event_hold ||
          marks.soft_deleted || !extras.azure.empty() || marks.extents || marks.shares_blobs ||
-         marks.snapshots || extras.restore || extras.replication;
+         marks.snapshots || extras.restore || extras.replication || extras.updated;
 }
 
 void write_extras(RecordWriter& out, const Extras& extras, const VersionMarks& marks) {
@@ -335,6 +345,7 @@ void write_extras(RecordWriter& out, const Extras& extras, const VersionMarks& m
   if (extras.replication) {
     write_extra(out, Kind::kReplication, encode_replication(*extras.replication));
   }
+  if (extras.updated) write_extra(out, Kind::kUpdated, encode_time(*extras.updated));
 }
 
 void read_extras(RecordReader& in, Extras& extras, VersionMarks* marks, bool may_be_empty) {

@@ -181,6 +181,8 @@ struct Extras {
   uint16_t custom_micros = 0;           // the sub-millisecond part of custom_time
   std::optional<Restore> restore{};
   std::optional<ReplicationState> replication{};  // set by the store alone
+  // When Google's API last changed the metadata. A time before the version's own is its source's.
+  std::optional<WallTime> updated{};
   friend bool operator==(const Extras&, const Extras&) = default;
 };
 

@@ -39,7 +39,7 @@ ResponseTask list_of_bucket(const Call& call, bool of_objects) {
       } else {
         settings.set(object::BucketSetting::kAcl, access::encode_acl(acl));
       }
-      bump_metageneration(settings);
+      bump_metageneration(settings, call.service.clock.wall_now());
       return {};
     };
     CO_TRY(co_await call.service.store.edit_bucket(call.bucket_name, std::move(edit)));

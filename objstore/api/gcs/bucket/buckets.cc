@@ -153,7 +153,7 @@ ResponseTask lock_retention(const Call& call) {
                                 object::BucketSettings& settings) -> Status {
     TRY(check_bucket_conditions(call, bucket));
     TRY(object::lock_retention_policy(settings));
-    bump_metageneration(settings);
+    bump_metageneration(settings, call.service.clock.wall_now());
     return {};
   };
   CO_TRY_ASSIGN(const object::BucketInfo edited, co_await edited_bucket(call, std::move(edit)));

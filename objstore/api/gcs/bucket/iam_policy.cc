@@ -247,7 +247,9 @@ Status add_member(const Call& call, const std::string& member, Binding& binding,
   const std::shared_ptr<const iam::State> state = call.service.directory.state();
   const std::string email = member.substr(colon + 1);
   const iam::User* const user = find_member(*state, call.rules.owner, email);
-  if (user == nullptr) return invalid("User " + email + " does not exist on this server.");
+  if (user == nullptr)
+    return invalid("User " + email +
+                   " does not exist on this server. Create an HMAC key for it first.");
   std::string arn = iam::user_arn(*user);
   written[arn] = member;
   if (!is_one_of(arn, binding.arns)) binding.arns.push_back(std::move(arn));

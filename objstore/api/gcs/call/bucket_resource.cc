@@ -227,10 +227,15 @@ Status apply_access(const Json& iam, BucketSettings& settings) {
   return {};
 }
 
+void count_change(Json& own, object::WallTime now) {
+  own["metageneration"] = metageneration_in(own) + 1;
+  own["updated"] = codec::format_iso8601(now);
+}
+
 Status apply_own(const Json& document, BucketUpdateMode update_mode, object::WallTime now,
                  BucketSettings& settings) {
   Json own = google_settings(settings);
-  if (update_mode != BucketUpdateMode::kNew) own["metageneration"] = metageneration_in(own) + 1;
+  if (update_mode != BucketUpdateMode::kNew) count_change(own, now);
   TRY(apply_features(document, update_mode, now, own));
   TRY(apply_guards(document, now, own));
   if (is_hierarchical(own) && !has_uniform_access(settings)) {
@@ -313,9 +318,9 @@ bool has_uniform_access(const BucketSettings& settings) {
   return ownership.ok() && *ownership == access::Ownership::kBucketOwnerEnforced;
 }
 
-void bump_metageneration(BucketSettings& settings) {
+void bump_metageneration(BucketSettings& settings, object::WallTime now) {
   Json own = google_settings(settings);
-  own["metageneration"] = metageneration_in(own) + 1;
+  count_change(own, now);
   set_google_settings(settings, own);
 }
 
@@ -340,7 +345,7 @@ std::string bucket_json(const object::BucketInfo& bucket, std::string_view addre
               {"etag", codec::to_base64(metageneration)},
               {"storageClass", storage_class.empty() ? "STANDARD" : storage_class},
               {"timeCreated", created},
-              {"updated", created},
+              {"updated", std::max(created, text_in(own, "updated"))},
               {"iamConfiguration", access_json(settings)}};
   const object::Versioning versioning = object::versioning_of(bucket);
   if (versioning != object::Versioning::kNever) {

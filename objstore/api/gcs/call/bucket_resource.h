@@ -36,7 +36,7 @@ enum class BucketUpdateMode { kNew, kPatch, kWhole };
 void set_google_settings(object::BucketSettings& settings, const Json& own);
 [[nodiscard]] bool has_uniform_access(const object::BucketSettings& settings);
 // For changes that do not go through apply_bucket_json().
-void bump_metageneration(object::BucketSettings& settings);
+void bump_metageneration(object::BucketSettings& settings, object::WallTime now);
 
 // The S3 actions that a caller needs to apply the document. With kWhole, an omitted member counts
 // as a removal.

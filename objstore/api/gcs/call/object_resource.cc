@@ -240,7 +240,9 @@ std::string object_json(const object::ObjectInfo& info, const ObjectJsonContext&
   if (info.parts > 0 && whole_checksum(info, digest::ChecksumAlgorithm::kMd5) == nullptr) {
     out.number("componentCount", info.parts);
   }
-  out.text("timeCreated", created).text("updated", created);
+  const bool changed = info.extras.updated > info.modified;
+  out.text("timeCreated", created);
+  out.text("updated", changed ? codec::format_iso8601(*info.extras.updated) : created);
   out.text("timeStorageClassUpdated", created).text("timeFinalized", created);
   if (context.deleted) out.text("timeDeleted", codec::format_iso8601(*context.deleted));
   if (!attributes.user_metadata.empty()) {

@@ -43,6 +43,7 @@ ResponseTask change_object(const Call& call, UpdateMode update_mode) {
   }
   update.edit = [&](object::Attributes& attributes, object::Extras& extras) -> Status {
     TRY(apply_object_json(document, update_mode, attributes, extras));
+    extras.updated = call.service.clock.wall_now();
     return apply_requested_acl(call, predefined, document, extras);
   };
   CO_TRY_ASSIGN(const object::ObjectInfo info,

@@ -41,6 +41,7 @@ ResponseTask object_access_controls(const Call& call) {
       TRY(apply_acl_call(call, what, access::AclOf::kObject, acl));
       TRY(check_public(*call.bucket.settings, acl));
       extras.acl = access::encode_acl(acl);
+      extras.updated = call.service.clock.wall_now();
       return {};
     };
     CO_TRY_ASSIGN(info, co_await call.service.store.update(std::move(update)));
