@@ -211,6 +211,13 @@ async::Task<Result<Removal>> ObjectStore::Impl::remove_locked(const Buckets::Loc
     co_return std::move(removed);
   }
   CO_TRY(check_removal_conditions(request, current));
+  // Azure deletes a blob that has only uncommitted blocks.
+  if (request.discards_blocks && !is_object(current)) {
+    CO_TRY(co_await discard_blocks(store, request.bucket, request.key, mutation));
+    if (mutation.deletes.empty()) co_return no_such_key(request.key);
+    CO_TRY(co_await buckets.commit(locked, std::move(mutation), kNoChange));
+    co_return Removal{};
+  }
   const bool for_good = versioning_of(locked.info) == Versioning::kNever;
   if (for_good && !current) {
     if (request.report_missing && locked.info.subscriptions) {

@@ -80,6 +80,27 @@ async::Task<Status> report_contents_left(const Call& call) {
   co_return Status();
 }
 
+async::Task<Status> remove_committed(const Call& call, object::RemoveRequest remove) {
+  if (call.service.account.hierarchical && !remove.version_id &&
+      remove.snapshots != object::Snapshots::kOnly) {
+    CO_TRY(co_await remove_path(call, std::move(remove), false));
+  } else {
+    CO_TRY(co_await call.service.store.remove(std::move(remove)));
+  }
+  co_return Status();
+}
+
+// Clients abort an upload by deleting a blob that has only uncommitted blocks.
+async::Task<Status> remove_uncommitted(const Call& call) {
+  auto remove = call.to_blob<object::RemoveRequest>();
+  remove.discards_blocks = true;
+  remove.conditions.decide = [](const object::ObjectInfo* committed, object::Extras&) {
+    return committed == nullptr ? Status() : refuse(code::kBlobNotFound);
+  };
+  CO_TRY(co_await call.service.store.remove(std::move(remove)));
+  co_return Status();
+}
+
 }  // namespace
 
 ResponseTask snapshot_blob(const Call& call) {
@@ -125,16 +146,19 @@ ResponseTask delete_blob(const Call& call) {
       CO_TRY(require_of_version(call, "s3:DeleteObject", snapshot));
     }
   }
+  const bool fits_uncommitted = !name.version_id && remove.snapshots != object::Snapshots::kOnly &&
+                                !conditions.if_match && !conditions.tags &&
+                                conditions.lease_id.empty();
   remove.conditions = conditions_of_change(std::move(conditions), call.now(), Change::kOfVersion);
   remove.discards_blocks = true;
-  if (call.service.account.hierarchical && !name.version_id &&
-      remove.snapshots != object::Snapshots::kOnly) {
-    CO_TRY(co_await remove_path(call, std::move(remove), false));
-  } else {
-    CO_TRY(co_await call.service.store.remove(std::move(remove)));
+  const Status removed = co_await remove_committed(call, std::move(remove));
+  if (!removed.ok()) {
+    if (!fits_uncommitted || removed.error().reason != code::kBlobNotFound)
+      co_return removed.error();
+    CO_TRY(co_await remove_uncommitted(call));
   }
   Response response = empty_response(202);
-  const bool kept = object::soft_delete_of(*call.bucket.settings).count() > 0;
+  const bool kept = removed.ok() && object::soft_delete_of(*call.bucket.settings).count() > 0;
   response.head.headers.add("x-ms-delete-type-permanent", kept ? "false" : "true");
   co_return std::move(response);
 }
