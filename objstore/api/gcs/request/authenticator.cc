@@ -1,6 +1,8 @@
 // Identifies callers by HMAC signature, signed URL, token or local connection.
 #include "objstore/api/gcs/request/authenticator.h"
 
+#include <algorithm>
+
 #include "common/auth/access/global_context.h"
 #include "common/auth/sigv4/authorization.h"
 #include "common/auth/sigv4/signing_key.h"
@@ -13,6 +15,7 @@
 #include "common/runtime/io/movable_clock.h"
 #include "objstore/api/gcs/request/errors.h"
 #include "objstore/api/gcs/request/signature.h"
+#include "objstore/api/gcs/request/version2_header.h"
 #include "objstore/api/shared/web_token.h"
 
 namespace strata::gcs {
@@ -23,6 +26,13 @@ Error unknown_key() {
   return Error(Code::kPermissionDenied, code::kForbidden,
                "The access ID you provided does not exist in our records.")
       .with(error_value::kVariant, gateway::variant::kUnknownAccessKey);
+}
+
+Error wrong_signature() {
+  return Error(Code::kPermissionDenied, code::kForbidden,
+               "The request signature we calculated does not match the signature you "
+               "provided. Check your key and signing method.")
+      .with(error_value::kVariant, gateway::variant::kWrongSignature);
 }
 
 Error unverifiable_credentials(const std::string& hint = {}) {
@@ -48,13 +58,27 @@ std::string issuer_of(std::string_view authorization) {
   return issuer.find('@') == std::string_view::npos ? std::string() : std::string(issuer);
 }
 
+Result<Identity> signer_of_version2_header(const http::RequestHead& head,
+                                           const access::CredentialSource& credentials,
+                                           const io::Clock& clock) {
+  TRY_ASSIGN(const Version2Claim claim, parse_version2_header(head, clock));
+  const auto owner = credentials.find(claim.access_key);
+  if (owner == nullptr || !owner->session_token.empty()) return unknown_key();
+  const auto was_signed = [&](const std::string& text) {
+    return sigv4::signatures_equal(sigv4::v2_sign(owner->secret, text), claim.signature);
+  };
+  if (std::ranges::none_of(claim.texts, was_signed)) return wrong_signature();
+  Identity identity;
+  identity.caller = owner->caller;
+  identity.version_2 = true;
+  identity.as_for_s3 = claim.of_s3;
+  return identity;
+}
+
 }  // namespace
 
 Result<std::optional<access::Caller>> Authenticator::caller_of(const UrlClaim& url) const {
-  Error wrong = Error(Code::kPermissionDenied, code::kForbidden,
-                      "The request signature we calculated does not match the signature you "
-                      "provided. Check your key and signing method.")
-                    .with(error_value::kVariant, gateway::variant::kWrongSignature);
+  Error wrong = wrong_signature();
   const auto hmac = url.version_2 ? credentials_.find(url.signer) : nullptr;
   if (hmac != nullptr && hmac->session_token.empty()) {
     const std::string expected = sigv4::v2_sign(hmac->secret, url.text);
@@ -144,6 +168,13 @@ Result<Identity> Authenticator::identify(const http::RequestHead& head) const {
     }
   }
   const std::string_view sent = trim(head.headers.get("authorization"));
+  if (!signed_url && is_version2_header(sent)) {
+    Result<Identity> signer = signer_of_version2_header(head, credentials_, clock_);
+    // Local programs, such as GDAL, sign so with keys that they have made up.
+    const bool local =
+        !options_.local.key.empty() && api::why_not_local(options_.local, head).empty();
+    if (signer.ok() || !local) return signer;
+  }
   TRY_ASSIGN(const std::optional<access::Caller> holder, bearer(sent));
   if (!signed_url) identity.service_account = issuer_of(sent);
   if (holder) {

@@ -82,20 +82,6 @@ Result<UrlClaim> claim_of_version_4(const http::RequestHead& head, const gateway
   return claim;
 }
 
-std::string extension_headers(const http::Headers& headers) {
-  std::map<std::string, std::string> joined;
-  for (const auto& [name, value] : headers.all()) {
-    const bool secret = name == "x-goog-encryption-key" || name == "x-goog-encryption-key-sha256";
-    if (!name.starts_with("x-goog-") || secret) continue;
-    std::string& text = joined[name];
-    if (!text.empty()) text += ',';
-    text += value;
-  }
-  std::string out;
-  for (const auto& [name, value] : joined) out.append(name).append(":").append(value).append("\n");
-  return out;
-}
-
 // The canonical resource: the path and the signed query parameters, sorted.
 std::string signed_resource(const http::RequestHead& head, const gateway::Parameters& query) {
   std::map<std::string, std::string> more;
@@ -137,6 +123,20 @@ Result<UrlClaim> claim_of_version_2(const http::RequestHead& head, const gateway
 }
 
 }  // namespace
+
+std::string extension_headers(const http::Headers& headers) {
+  std::map<std::string, std::string> joined;
+  for (const auto& [name, value] : headers.all()) {
+    const bool secret = name == "x-goog-encryption-key" || name == "x-goog-encryption-key-sha256";
+    if (!name.starts_with("x-goog-") || secret) continue;
+    std::string& text = joined[name];
+    if (!text.empty()) text += ',';
+    text += value;
+  }
+  std::string out;
+  for (const auto& [name, value] : joined) out.append(name).append(":").append(value).append("\n");
+  return out;
+}
 
 bool is_signed_url(std::string_view raw_query) noexcept {
   return raw_query.find(kRsaAlgorithm) != std::string_view::npos ||

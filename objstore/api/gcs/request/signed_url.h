@@ -24,6 +24,9 @@ struct UrlClaim {
   std::optional<io::WallTime> signed_at;  // absent in Version 2
 };
 
+// The lines of x-goog- headers in a text of Version 2.
+[[nodiscard]] std::string extension_headers(const http::Headers& headers);
+
 [[nodiscard]] bool is_signed_url(std::string_view raw_query) noexcept;
 // `invalid` if the URL is malformed or has expired.
 [[nodiscard]] Result<UrlClaim> parse_signed_url(const http::RequestHead& head,
