@@ -88,7 +88,7 @@ class Admin(unittest.TestCase):
         answer.release_conn = answer.close  # for crypto.decrypt
         return self.enterContext(answer)
 
-    def test_only_admin_calls_may_be_signed_without_a_region(self):
+    def test_calls_may_be_signed_without_a_region(self):
         def get(path):
             request = AWSRequest("GET", self.minio.endpoint + path)
             S3SigV4Auth(Credentials(*ROOT_KEYS), "s3", "").add_auth(request)
@@ -96,9 +96,7 @@ class Admin(unittest.TestCase):
                 return ok.status
 
         self.assertEqual(get("/minio/admin/v3/info"), 200)
-        with self.assertRaises(urllib.error.HTTPError) as refused:
-            get("/files/k")
-        self.assertIn(b"AuthorizationHeaderMalformed", refused.exception.read())
+        self.assertEqual(get("/files"), 200)
 
     def test_users(self):
         self.user("app", "readwrite")

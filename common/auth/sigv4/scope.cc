@@ -16,10 +16,11 @@ namespace {
 
 constexpr std::string_view kTerminator = "aws4_request";
 constexpr size_t kDateBytes = 8;
+constexpr std::string_view kLabelSigns = "-_";
 
 // Letters, digits and '-': what regions and services are made of.
-bool is_label(std::string_view text, size_t bytes_max) {
-  return !text.empty() && text.size() <= bytes_max && is_alphanumeric_or(text, "-_");
+bool is_label(std::string_view text, size_t bytes_max, std::string_view signs = kLabelSigns) {
+  return !text.empty() && text.size() <= bytes_max && is_alphanumeric_or(text, signs);
 }
 
 // Printable ASCII without the characters that separate fields.
@@ -100,7 +101,9 @@ Result<Credential> parse_credential(std::string_view text, std::string_view reas
   // MinIO's libraries name no region when they ask for temporary keys, or make admin calls.
   // Nor do IAM clients that were set up for Ceph's gateway.
   const bool may_lack_region = region.empty() && is_one_of(service, {"sts", "s3", "iam"});
-  if (!may_lack_region && !is_label(region, kRegionBytesMax)) {
+  // Haskell's library puts the server's host name there. S3 decides whether to take that.
+  const std::string_view signs = service == "s3" ? "-_." : kLabelSigns;
+  if (!may_lack_region && !is_label(region, kRegionBytesMax, signs)) {
     return refuse("the credential's region is not valid");
   }
   if (!is_label(service, kServiceBytesMax)) return refuse("the credential's service is not valid");

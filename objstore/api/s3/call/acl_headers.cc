@@ -132,7 +132,7 @@ bool is_full_control_of(const access::Acl& acl, std::string_view id) noexcept {
 }
 
 bool has_acl_headers(const http::Headers& headers) noexcept {
-  if (headers.find("x-amz-acl") != nullptr) return true;
+  if (!headers.get("x-amz-acl").empty()) return true;
   return std::any_of(std::begin(kGrantHeaders), std::end(kGrantHeaders),
                      [&](const GrantHeader& row) { return headers.find(row.name) != nullptr; });
 }
@@ -148,7 +148,7 @@ Status check_no_grants(const Call& call) {
 Result<std::optional<access::Acl>> acl_of_headers(const http::Headers& headers,
                                                   const AclTarget& target,
                                                   const iam::Directory& directory) {
-  const std::string* canned = headers.find("x-amz-acl");
+  const std::string_view canned = headers.get("x-amz-acl");  // as on AWS, empty means none
   std::optional<access::Acl> granted;
   for (const GrantHeader& row : kGrantHeaders) {
     const std::string* header = headers.find(row.name);
@@ -163,12 +163,12 @@ Result<std::optional<access::Acl>> acl_of_headers(const http::Headers& headers,
   if (granted && granted->grants.size() > access::kGrantsMax) {
     return invalid_argument("An access control list has at most 100 grants");
   }
-  if (canned == nullptr) return granted;
+  if (canned.empty()) return granted;
   if (granted) {
     return canned_with_grants();
   }
   std::optional<access::Acl> acl =
-      access::canned_acl(*canned, target.of, target.owner_id, target.bucket_owner_id);
+      access::canned_acl(canned, target.of, target.owner_id, target.bucket_owner_id);
   if (!acl) {
     return invalid_argument("The canned access control list is not one that S3 has for this.")
         .with(error_value::kVariant, variant::kBadCannedAcl)

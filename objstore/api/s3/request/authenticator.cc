@@ -56,6 +56,12 @@ bool has_signed_chunks(const sigv4::Payload& payload) {
          payload.kind == sigv4::PayloadKind::kStreamingSignedTrailer;
 }
 
+// Clients that know no region of their server sign for none, as Libcloud does, or for its host
+// name, as git-annex does. MinIO takes both.
+bool is_placeholder(std::string_view region) {
+  return region.empty() || region.find('.') != std::string_view::npos;
+}
+
 }  // namespace
 
 Status Authenticator::header_claim(const ParsedRequest& request, Claim& claim,
@@ -138,8 +144,9 @@ Result<Mechanism> Authenticator::mechanism_of(const ParsedRequest& request) cons
 Status Authenticator::check_scope(const sigv4::Scope& scope, std::string_view reason,
                                   std::string_view where) const {
   // The SDKs' name for the global endpoint is no region. LocalStack accepts it, like any secret.
-  const bool no_region = scope.region.empty() || (options_.strict && options_.open_key.empty() &&
-                                                  scope.region == "aws-global");
+  const bool no_region =
+      options_.strict &&
+      (is_placeholder(scope.region) || (options_.open_key.empty() && scope.region == "aws-global"));
   if ((!options_.any_region || no_region) && scope.region != options_.region) {
     return wrong_scope(reason, where, kScopeRegion, scope.region, options_.region);
   }
@@ -294,7 +301,8 @@ Result<VerifiedRequest> Authenticator::verify_v4(ParsedRequest&& request, Mechan
   verified.mechanism_ = mechanism;
   verified.caller_ = owner->caller;
   verified.payload_ = std::move(payload);
-  verified.signed_region_ = credential.scope.region;
+  verified.signed_region_ =
+      is_placeholder(credential.scope.region) ? options_.region : credential.scope.region;
   if (has_signed_chunks(verified.payload_) && !is_open(credential.access_key)) {
     verified.chunk_seed_ = ChunkSeed{key.key, std::move(claim.amz_date), credential.scope,
                                      std::move(claim.authorization.signature)};
