@@ -4,11 +4,19 @@ import base64
 import http.client
 import json
 import re
+import socket
 import unittest
 
 import google_crc32c
 import requests
+from azure.core import MatchConditions
+from azure.core.exceptions import ResourceNotFoundError
+from botocore.auth import S3SigV4Auth
+from botocore.awsrequest import AWSRequest
+from botocore.credentials import Credentials
 from emulated import Emulated
+from plain_http import AMAZON, DEVELOPMENT, OWNER, Request, shared_key
+from strata_server import ACCESS_KEY, SECRET_KEY
 
 
 class Habits(Emulated):
@@ -61,6 +69,54 @@ class Habits(Emulated):
                                  headers={"x-goog-hash": "crc32c=" + crc32c}, timeout=60).status_code
 
         self.assertEqual([complete(hashed) for hashed in (b"other", b"".join(pieces), *pieces)], [400, 200, 200, 200])
+
+    def test_tusd_ends_an_upload_by_deleting_its_uncommitted_blob(self):
+        for versioned in False, True:
+            container = self.azure().create_container(f"staged-{versioned:d}")
+            if versioned:
+                self.s3.put_bucket_versioning(Bucket=container.container_name,
+                                              VersioningConfiguration={"Status": "Enabled"})
+            blob = container.get_blob_client("upload")
+            blob.stage_block("one", b"abc")
+            self.assertRaises(ResourceNotFoundError, blob.delete_blob, delete_snapshots="only")
+            self.assertRaises(ResourceNotFoundError, blob.delete_blob, etag='"1"',
+                              match_condition=MatchConditions.IfNotModified)
+            self.assertEqual(len(blob.get_block_list("uncommitted")[1]), 1)
+            blob.delete_blob()
+            self.assertRaises(ResourceNotFoundError, blob.get_block_list, "uncommitted")
+            self.assertRaises(ResourceNotFoundError, blob.delete_blob)
+            self.assertNotIn("DeleteMarkers", self.s3.list_object_versions(Bucket=container.container_name))
+
+    def test_libcloud_and_git_annex_sign_for_no_region(self):
+        for number, region in enumerate(("", "127.0.0.1")):
+            request = AWSRequest("PUT", f"{self.server.endpoint}/regionless-{number}")
+            S3SigV4Auth(Credentials(ACCESS_KEY, SECRET_KEY), "s3", region).add_auth(request)
+            self.assertEqual(requests.put(request.url, headers=dict(request.headers), timeout=60).status_code, 200)
+            self.assertEqual(self.s3.head_bucket(Bucket=f"regionless-{number}")["BucketRegion"], "us-east-1")
+
+    def test_aptly_sends_an_empty_acl_for_none(self):
+        self.s3.create_bucket(Bucket="with-acls", ObjectOwnership="ObjectWriter", ACL="")
+        for bucket in "box", "with-acls":
+            self.s3.put_object(Bucket=bucket, Key="k", ACL="")
+            self.s3.copy_object(Bucket=bucket, Key="copy", CopySource=f"{bucket}/k", ACL="")
+            self.s3.create_multipart_upload(Bucket=bucket, Key="k", ACL="")
+            self.assertEqual([grant["Permission"] for grant in self.s3.get_object_acl(Bucket=bucket, Key="copy")["Grants"]],
+                             ["FULL_CONTROL"])
+
+    def test_s3backer_abandons_an_upload(self):
+        for api, path in ("s3", "/box/abandoned"), ("gcs", "/box/abandoned"), ("azure", "/devstoreaccount1/box/abandoned"):
+            request = Request("PUT", path, {}, {"content-length": "100"}, bytes(100))
+            connection = http.client.HTTPConnection(self.listeners[api], timeout=60)
+            self.addCleanup(connection.close)
+            if api == "s3":
+                request = AMAZON.in_header(request, self.listeners[api], OWNER)
+            elif api == "azure":
+                request.headers["x-ms-blob-type"] = "BlockBlob"
+                request = shared_key(request, DEVELOPMENT)
+            connection.request("PUT", path, b"abc", request.headers)
+            connection.sock.shutdown(socket.SHUT_WR)
+            self.assertEqual(connection.getresponse().status, 400, api)
+        self.assertEqual(self.s3.list_objects_v2(Bucket="box", Prefix="abandoned")["KeyCount"], 0)
 
     def test_ansible_reads_the_delivery_policy_of_every_topic(self):
         sns = self.aws("sns")

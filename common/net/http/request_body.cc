@@ -62,12 +62,15 @@ async::Task<Result<Bytes>> RequestBody::receive(async::BufferProvider* provider)
     channel_.buffer.reserve(fits ? ReadBuffer::kIdleBytes : ReadBuffer::kLeanBytes);
     got = co_await channel_.fill(receive_deadline(began));
   }
-  if (!got.ok()) co_return std::move(got).error();
+  if (!got.ok() && got.error().code != Code::kClosed) co_return std::move(got).error();
+  if (!got.ok() || *got == 0) {
+    if (interrupted_) co_return Error(Code::kClosed, "the server has interrupted the request");
+    // By this reason, each API blames the client and not the server.
+    co_return Error(Code::kClosed, "incomplete_body",
+                    "the peer ended the connection within the body");
+  }
   waited_ += std::chrono::steady_clock::now() - began;
   waited_bytes_ += *got;
-  if (*got == 0) {
-    co_return Error(Code::kClosed, "short_body", "the peer ended the connection within the body");
-  }
   co_return piece;
 }
 

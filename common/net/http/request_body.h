@@ -26,6 +26,8 @@ class RequestBody final : public async::ByteSource {
 
   // Suppresses "100 Continue" once the response has begun.
   void forbid_continue() noexcept { continue_allowed_ = false; }
+  // The server is about to end the body, so the peer is not to blame for what is missing.
+  void note_interrupt() noexcept { interrupted_ = true; }
   // Whether the peer waits for a "100 Continue" that was not sent: it may never send the body.
   [[nodiscard]] bool peer_waits() const noexcept { return continue_pending_ && !done_; }
   [[nodiscard]] bool done() const noexcept { return done_; }
@@ -58,6 +60,7 @@ class RequestBody final : public async::ByteSource {
   size_t given_ = 0;  // buffered bytes that the last returned piece refers to
   bool continue_pending_;
   bool continue_allowed_ = true;
+  bool interrupted_ = false;
   bool done_;
   bool failed_ = false;
 };

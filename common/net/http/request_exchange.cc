@@ -253,6 +253,7 @@ void RequestExchange::wake() noexcept {
 
 void RequestExchange::interrupt() noexcept {
   interrupted_ = true;
+  body_.note_interrupt();
   wake();
   (void)shutdown(channel_.socket.fd(), SHUT_RD);  // fails only if the peer is gone already
 }

@@ -113,6 +113,7 @@ constexpr Mapping kByReason[] = {
     {code::kIllegalLocation, code::kIllegalLocation, 400},
     {code::kIllegalVersioning, code::kIllegalVersioning, 400},
     {code::kIncompleteBody, code::kIncompleteBody, 400},
+    {object::reason::kIncompleteBody, code::kIncompleteBody, 400},
     {code::kInvalidAccessKeyId, code::kInvalidAccessKeyId, 403},
     {code::kInvalidArgument, code::kInvalidArgument, 400},
     {code::kInvalidDigest, code::kInvalidDigest, 400},
