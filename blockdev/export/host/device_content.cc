@@ -6,6 +6,7 @@
 #include <fmt/ranges.h>
 #include <linux/fs.h>
 #include <sys/ioctl.h>
+#include <sys/statvfs.h>
 #include <unistd.h>
 
 #include <algorithm>
@@ -197,6 +198,14 @@ Status check_blocks_fit(const std::string& device) {
       *own, kSectorBytesUsual);
 }
 
+// mount succeeds if a filesystem that is unfit for writing falls back to reading.
+std::string notice_if_read_only(const std::string& folder, std::string_view type) {
+  struct statvfs mounted{};
+  if (statvfs(folder.c_str(), &mounted) != 0 || (mounted.f_flag & ST_RDONLY) == 0) return {};
+  return fmt::format("mounted read-only, because this {} filesystem cannot be written{}", type,
+                     type == "ntfs" ? "; Windows may have hibernated, as Fast Startup does" : "");
+}
+
 }  // namespace
 
 Result<DeviceContent> content_of(const std::string& device, uint64_t offset) {
@@ -276,7 +285,7 @@ Result<std::string> mount_device(const std::string& device, const std::string& f
   const MountQuirks quirks = quirks_of(found.type);
   const std::string_view mode = read_only ? "ro" : "";
   const auto mounted = try_mount(found.device, folder, {mode, quirks.twin});
-  if (mounted.ok()) return std::string();
+  if (mounted.ok()) return read_only ? std::string() : notice_if_read_only(folder, found.type);
   TRY(check_blocks_fit(found.device));
   if (!read_only || quirks.no_replay.empty()) return mounted.error();
   if (journal == Journal::kRequired) {

@@ -1,0 +1,23 @@
+"""What `strata volume attach` says when a mount is not what was asked for."""
+
+import unittest
+
+from attach_alone import WithoutServer
+
+
+class Notices(WithoutServer):
+    def test_a_filesystem_that_falls_back_to_reading(self):
+        raw = self.folder / f"{self.name}.raw"
+        self.tool("truncate", "-s", "16M", raw)
+        for feature, said in ("^read-only", False), ("read-only", True):
+            self.tool("mkfs.ext4", "-qF", raw)
+            self.tool("tune2fs", "-O", feature, raw)
+            process = self.begin("volume", "attach", raw, "--writable", "--mount", self.mount)
+            printed = "".join(process.communicate(timeout=120))
+            self.assertEqual(process.returncode, 0, printed)
+            self.detach(raw)
+            self.assertEqual("mounted read-only" in printed, said, printed)
+
+
+if __name__ == "__main__":
+    unittest.main()
