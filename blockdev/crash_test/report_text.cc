@@ -211,8 +211,9 @@ std::string failure_text(const CrashReport& report) {
   std::string out = where_text(pass) + files_text(failed) + cause_text(failed, pass.volume) +
                     lost_writes_text(failed);
   if (report.posix_failed()) {
-    out += "A real filesystem has shown this failure. The pass posix fails too.\n" +
-           diagnosis_text(*report.posix->failed);
+    out +=
+        "A real filesystem has shown this failure. The pass posix fails too, in another state:\n" +
+        diagnosis_text(*report.posix->failed);
   }
   return out;
 }
