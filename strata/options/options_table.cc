@@ -117,7 +117,7 @@ constexpr std::array<OptionSpec, kOptionCount> kTable = {{
      .help = "Pre-shared keys of NBD clients, one `identity:hexkey` a line, as psktool writes them",
      .apply = apply_file<&ServeOptions::nbd_tls_files, &TlsFiles::psk>},
     {.name = "sigv2", .value_name = "MODE", .default_value = "",
-     .default_note = "`on` while S3 listens on loopback, else `urls`",
+     .default_note = "`on` while S3 listens on loopback and not behind a proxy, else `urls`",
      .help = "Accept the old Signature Version 2: everywhere (on), in presigned URLs and forms, "
              "which boto3 still signs that way (urls), or nowhere (off)",
      .apply = apply_sigv2},
