@@ -51,6 +51,8 @@ def main(arguments: list[str]) -> None:
     drop = ["--inh-caps=-all", "--ambient-caps=-all"]
     if os.geteuid() == 0:
         home = pathlib.Path.cwd()
+        if list(home.parent.iterdir()) != [home] and home.parent.stat().st_mode & 0o077:
+            sys.exit(f"{home.parent} is not this test's own folder, so it is not given away")
         os.umask(0o022)
         for folder in (home.parent, home):
             os.chown(folder, NOBODY, NOBODY)
