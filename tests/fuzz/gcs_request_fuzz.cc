@@ -17,6 +17,7 @@
 #include "objstore/api/gcs/request/authenticator.h"
 #include "objstore/api/gcs/request/signature.h"
 #include "objstore/api/gcs/request/signed_url.h"
+#include "objstore/api/gcs/request/version2_header.h"
 #include "objstore/api/gcs/route.h"
 #include "objstore/api/shared/local_program.h"
 
@@ -52,6 +53,8 @@ void fuzz_line(std::string_view text) {
   const auto claim = find_signature(head, clock);
   if (claim.ok() && *claim) (void)check_signature(head, **claim, "secret").ok();
   (void)parse_signed_url(head, clock).ok();
+  head.headers.add("date", "Thu, 01 Jan 1970 00:00:00 GMT");
+  (void)parse_version2_header(head, clock).ok();
   head.client = "127.0.0.1";
   (void)api::why_not_local({}, head);
   if (query.ok()) (void)with_query_headers(head, *query).ok();
