@@ -31,6 +31,7 @@ Result<gcs::AuthenticatorOptions> google_clients(const ServeOptions& options,
                                                  io::FileSystem& files) {
   gcs::AuthenticatorOptions clients = gcs_clients(options, credentials);
   clients.owner_key = credentials.user;
+  clients.version2_headers = options.sigv2 == SignatureV2::kOn;
   const bool named = !options.google_accounts.empty();
   Result<gcs::ServiceAccounts> accounts = gcs::read_service_accounts(
       files, named ? options.google_accounts : io::join_path(options.data, "google-accounts"));

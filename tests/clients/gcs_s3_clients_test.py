@@ -46,11 +46,17 @@ class S3Clients(Emulated):
             self.assertEqual(self.status_of(self.copy, **condition), 412, condition)
         self.assertEqual(self.copy(CopySourceIfMatch=etag)[0], b"first")
 
-    def test_the_version_of_a_source_is_its_generation(self):
+    def test_a_version_is_a_generation(self):
         self.s3.put_bucket_versioning(Bucket="box", VersioningConfiguration={"Status": "Enabled"})
         first = self.google().bucket("box").get_blob("a b?").generation
         self.client.put_object(Bucket="box", Key="a b?", Body=b"second")
         self.assertEqual(self.copy({"VersionId": str(first)})[0], b"first")
+        named = {"Bucket": "box", "Key": "a b?"}
+        self.assertEqual(self.client.get_object(**named, VersionId=str(first))["Body"].read(), b"first")
+        self.assertEqual(self.status_of(self.client.delete_object, **named, VersionId="other"), 400)
+        self.client.delete_object(**named, VersionId=str(first))
+        self.assertEqual(self.status_of(self.client.get_object, **named, VersionId=str(first)), 404)
+        self.assertEqual(self.client.get_object(**named)["Body"].read(), b"second")
 
     def test_what_a_copy_cannot_do_is_refused(self):
         self.assertEqual(self.status_of(self.copy, Tagging="a=b"), 400)

@@ -26,6 +26,7 @@ XML_HEADERS = {
 }
 OF_S3_CLIENTS = [(operation, "header:x-amz-acl")
                  for operation in ("PUT Object", "POST Object", "Initiate a multipart upload")]
+OF_S3_CLIENTS += [("GET Object", "query:versionId"), ("DELETE Object", "query:versionId")]
 OF_S3_CLIENTS += [("PUT Object", f"header:x-amz-{name}") for name in """metadata-directive copy-source
     copy-source-if-match copy-source-if-modified-since copy-source-if-none-match
     copy-source-if-unmodified-since""".split()]

@@ -6,9 +6,11 @@
 
 #include <algorithm>
 #include "common/base/codec/http_date.h"
+#include "common/base/codec/text.h"
 #include "common/base/parse.h"
 #include "common/gateway/batch.h"
 #include "common/gateway/field_mask.h"
+#include "common/gateway/ignored.h"
 #include "common/gateway/url_query.h"
 #include "common/runtime/io/movable_clock.h"
 #include "objstore/api/form_upload/form_policy.h"
@@ -168,6 +170,7 @@ class GcsProtocol::Handler final : public api::ObjectHandler {
     } else if (surface_ == Surface::kXml) {
       std::optional<http::RequestHead> renamed = with_google_twins(meant_head(), identity_, query_);
       if (renamed) own_head_ = std::move(renamed);
+      TRY(take_version_id());
     }
     request_.caller = identity_.caller;
     if (identity_.caller.is_anonymous()) request_.hint = identity_.hint;
@@ -248,6 +251,19 @@ class GcsProtocol::Handler final : public api::ObjectHandler {
             form_ ? &form_->form_fields() : nullptr,
             request_.fault_plan,
             this};
+  }
+
+  // S3's clients name a generation as a version.
+  Status take_version_id() {
+    const std::string_view id = query_.get("versionId");
+    if (id.empty() || id == "null") return {};
+    if (!identity_.as_for_s3) {
+      gateway::note_ignored(request_.summary, gateway::ParameterLocation::kQuery, "versionId");
+      return {};
+    }
+    const std::string extended = request_.head.query + "&generation=" + codec::uri_encode(id, true);
+    TRY_ASSIGN(query_, gateway::parse_url_query(extended, is_single_valued));
+    return {};
   }
 
   // Treats the host as BUCKET.localhost only if that bucket exists. Otherwise it names the server.

@@ -168,7 +168,7 @@ Result<Identity> Authenticator::identify(const http::RequestHead& head) const {
     }
   }
   const std::string_view sent = trim(head.headers.get("authorization"));
-  if (!signed_url && is_version2_header(sent)) {
+  if (options_.version2_headers && !signed_url && is_version2_header(sent)) {
     Result<Identity> signer = signer_of_version2_header(head, credentials_, clock_);
     // Local programs, such as GDAL, sign so with keys that they have made up.
     const bool local =

@@ -29,6 +29,7 @@ struct AuthenticatorOptions {
   // Service accounts whose keys this server has. They stand for the owner of this access key.
   ServiceAccounts service_accounts{};
   std::string owner_key{};
+  bool version2_headers = false;  // whether signatures of Version 2 count in headers too
 };
 
 struct Identity {
@@ -40,7 +41,7 @@ struct Identity {
   // Where the credentials were sent, for policy conditions.
   enum class Proof { kHeader, kUrl, kForm } proof = Proof::kHeader;
   bool version_2 = false;
-  bool as_for_s3 = false;                 // by AWS4-HMAC-SHA256, which the S3 port takes too
+  bool as_for_s3 = false;                 // by a scheme that the S3 port takes too
   std::optional<io::WallTime> signed_at;  // of a URL
 };
 

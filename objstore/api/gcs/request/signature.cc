@@ -140,6 +140,10 @@ Result<std::optional<SignatureClaim>> find_signature(const http::RequestHead& he
   return std::optional<SignatureClaim>();
 }
 
+Error not_signed(const std::string& what) {
+  return {Code::kPermissionDenied, code::kForbidden, what + " is not covered by the signature."};
+}
+
 Status check_signed_headers(const http::Headers& headers,
                             const std::vector<std::string>& signed_names) {
   for (const auto& [name, value] : headers.all()) {
@@ -147,8 +151,20 @@ Status check_signed_headers(const http::Headers& headers,
          {"x-goog-acl", "x-goog-copy-source", "x-goog-custom-time", "x-goog-encryption-kms-",
           "x-goog-meta", "x-goog-object-lock-", "x-goog-storage-class", "x-http-method-override"}) {
       if (name.starts_with(head) && std::ranges::find(signed_names, name) == signed_names.end()) {
-        return Error(Code::kPermissionDenied, code::kForbidden,
-                     "The header " + name + " was not signed with the URL.");
+        return not_signed("The header " + name);
+      }
+    }
+  }
+  return {};
+}
+
+Status check_signed_twins(const http::Headers& headers,
+                          const std::vector<std::string>& signed_names) {
+  for (const auto& [name, value] : headers.all()) {
+    for (const char* head :
+         {"x-amz-acl", "x-amz-copy-source", "x-amz-meta", "x-amz-storage-class"}) {
+      if (name.starts_with(head) && std::ranges::find(signed_names, name) == signed_names.end()) {
+        return not_signed("The header " + name);
       }
     }
   }
@@ -160,7 +176,10 @@ Status check_signature(const http::RequestHead& head, const SignatureClaim& clai
   const SignatureScheme& scheme = *claim.scheme;
   const sigv4::Scope& scope = claim.authorization.credential.scope;
   TRY(check_service(scope.service));
-  if (claim.in_url) TRY(check_signed_headers(head.headers, claim.authorization.signed_headers));
+  const std::vector<std::string>& signed_names = claim.authorization.signed_headers;
+  TRY(check_signed_headers(head.headers, signed_names));
+  // With a URL, an unsigned x-amz- header is not taken for its x-goog- twin.
+  if (!claim.in_url) TRY(check_signed_twins(head.headers, signed_names));
   const std::string query = claim.in_url ? signed_query(head.query, scheme) : head.query;
   const sigv4::RequestView view{head.method, head.path, query, head.headers.all()};
   TRY_ASSIGN(

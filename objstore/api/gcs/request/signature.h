@@ -45,10 +45,16 @@ struct SignatureClaim {
 [[nodiscard]] Status check_signature(const http::RequestHead& head, const SignatureClaim& claim,
                                      std::string_view secret);
 
-// Keeps a signed URL from being repurposed: kPermissionDenied for an unsigned header that would
+// Keeps a signed request from being repurposed: kPermissionDenied for an unsigned header that would
 // change what the request does.
 [[nodiscard]] Status check_signed_headers(const http::Headers& headers,
                                           const std::vector<std::string>& signed_names);
+
+// The same for the x-amz- headers that stand for Google's.
+[[nodiscard]] Status check_signed_twins(const http::Headers& headers,
+                                        const std::vector<std::string>& signed_names);
+// Their error. what: "The header x-goog-acl".
+[[nodiscard]] Error not_signed(const std::string& what);
 
 // The unverified signature of a form's policy, parsed from the form's fields.
 struct FormClaim {

@@ -3,10 +3,12 @@
 
 #include "common/auth/sigv4/version2.h"
 #include "common/base/codec/http_date.h"
+#include "common/base/parse.h"
 #include "common/base/strings.h"
 #include "common/gateway/parameters.h"
 #include "common/runtime/io/movable_clock.h"
 #include "objstore/api/gcs/request/errors.h"
+#include "objstore/api/gcs/request/signature.h"
 #include "objstore/api/gcs/request/signed_url.h"
 #include "objstore/api/gcs/request/target.h"
 
@@ -21,6 +23,27 @@ std::string with_google_headers(std::string text, const http::Headers& headers) 
   size_t resource = 0;
   for (int line = 0; line < 4; ++line) resource = text.find('\n', resource) + 1;
   return text.insert(resource, extension_headers(headers));
+}
+
+// Version 2 covers its own scheme's headers, and of the query only subresources. That is too little
+// for the JSON API, whose uploads have their names in the query.
+Status check_nothing_added(const http::RequestHead& head, const gateway::Parameters& query,
+                           bool of_s3) {
+  TRY_ASSIGN(const Target target, parse_target(head.path));
+  if (target.surface != Surface::kXml) return not_signed("A call of the JSON API");
+  std::vector<std::string> signed_names;
+  for (const auto& [name, value] : head.headers.all()) {
+    if (name.starts_with(of_s3 ? "x-amz-" : "x-goog-")) signed_names.push_back(name);
+  }
+  TRY(check_signed_headers(head.headers, signed_names));
+  TRY(check_signed_twins(head.headers, signed_names));
+  for (const auto& [spelled, value] : query.all()) {
+    const std::string name = ascii_lower(spelled);
+    if (name.starts_with("x-goog-") || name.starts_with("x-amz-")) {
+      return not_signed("A header in the query");
+    }
+  }
+  return {};
 }
 
 }  // namespace
@@ -45,6 +68,7 @@ Result<Version2Claim> parse_version2_header(const http::RequestHead& head, const
   TRY(sigv4::check_clock_skew(*date, io::real_now(clock)));
 
   TRY_ASSIGN(const gateway::Parameters query, gateway::Parameters::parse(head.query));
+  TRY(check_nothing_added(head, query, claim.of_s3));
   std::vector<sigv4::V2Parameter> parameters;
   for (const auto& [name, value] : query.all()) parameters.push_back({name, value, true});
   sigv4::V2Request request;

@@ -20,7 +20,8 @@ struct Version2Claim {
 };
 
 [[nodiscard]] bool is_version2_header(std::string_view authorization) noexcept;
-// Fails if the header is malformed, or the request's date is missing or too far off.
+// Fails if the header is malformed, if the request's date is missing or too far off, or if
+// something that the signature does not cover would change what the request does.
 [[nodiscard]] Result<Version2Claim> parse_version2_header(const http::RequestHead& head,
                                                           const io::Clock& clock);
 
