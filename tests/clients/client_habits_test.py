@@ -41,10 +41,7 @@ class Habits(Emulated):
             blob.metadata = {"a": "b"}
             blob.patch()
 
-        def grant():
-            bucket.set_iam_policy(bucket.get_iam_policy())
-
-        for resource, change in (blob, describe), (blob, blob.make_public), (bucket, label), (bucket, grant):
+        for resource, change in (blob, describe), (blob, blob.make_public), (bucket, label):
             created, before = resource.time_created, resource.updated
             self.control("POST", "clock", {"advance": "1m"})
             change()

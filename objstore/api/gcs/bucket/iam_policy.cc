@@ -418,9 +418,7 @@ ResponseTask set_iam_policy(const Call& call) {
       }
       if (std::cmp_less(version.value_or(1), kVersionWithConditions)) return version_too_low();
     }
-    TRY(apply_bindings(bindings, bucket, settings));
-    bump_metageneration(settings, call.service.clock.wall_now());
-    return {};
+    return apply_bindings(bindings, bucket, settings);
   };
   CO_TRY_ASSIGN(const object::BucketInfo edited, co_await edited_bucket(call, std::move(edit)));
   co_return json_response(iam_json(edited));
