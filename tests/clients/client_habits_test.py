@@ -65,8 +65,9 @@ class Habits(Emulated):
                 etag = requests.put(f"{url}?uploadId={upload}&partNumber={number}", piece, timeout=60).headers["etag"]
                 listed += f"<Part><PartNumber>{number}</PartNumber><ETag>{etag}</ETag></Part>"
             crc32c = base64.b64encode(google_crc32c.Checksum(hashed).digest()).decode()
-            return requests.post(f"{url}?uploadId={upload}", f"<CompleteMultipartUpload>{listed}</CompleteMultipartUpload>",
-                                 headers={"x-goog-hash": "crc32c=" + crc32c}, timeout=60).status_code
+            document = f"<CompleteMultipartUpload>{listed}</CompleteMultipartUpload>"
+            return requests.post(f"{url}?uploadId={upload}", document, headers={"x-goog-hash": "crc32c=" + crc32c},
+                                 timeout=60).status_code
 
         self.assertEqual([complete(hashed) for hashed in (b"other", b"".join(pieces), *pieces)], [400, 200, 200, 200])
 
@@ -100,11 +101,12 @@ class Habits(Emulated):
             self.s3.put_object(Bucket=bucket, Key="k", ACL="")
             self.s3.copy_object(Bucket=bucket, Key="copy", CopySource=f"{bucket}/k", ACL="")
             self.s3.create_multipart_upload(Bucket=bucket, Key="k", ACL="")
-            self.assertEqual([grant["Permission"] for grant in self.s3.get_object_acl(Bucket=bucket, Key="copy")["Grants"]],
-                             ["FULL_CONTROL"])
+            grants = self.s3.get_object_acl(Bucket=bucket, Key="copy")["Grants"]
+            self.assertEqual([grant["Permission"] for grant in grants], ["FULL_CONTROL"])
 
     def test_s3backer_abandons_an_upload(self):
-        for api, path in ("s3", "/box/abandoned"), ("gcs", "/box/abandoned"), ("azure", "/devstoreaccount1/box/abandoned"):
+        for api, account in ("s3", ""), ("gcs", ""), ("azure", "/devstoreaccount1"):
+            path = account + "/box/abandoned"
             request = Request("PUT", path, {}, {"content-length": "100"}, bytes(100))
             connection = http.client.HTTPConnection(self.listeners[api], timeout=60)
             self.addCleanup(connection.close)

@@ -26,7 +26,8 @@ class Options(FaultTestCase):
             finally:
                 process.send_signal(signal.SIGINT)
                 forward_signal_under_tsan(process, signal.SIGINT)
-            self.assertRegex(process.communicate(timeout=60)[1], r"Until then, \d faults? had passed and none had failed")
+            errors = process.communicate(timeout=60)[1]
+        self.assertRegex(errors, r"Until then, \d faults? had passed and none had failed")
 
 
 if __name__ == "__main__":

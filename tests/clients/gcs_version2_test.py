@@ -49,7 +49,8 @@ class WithKeysOnly(Signing):
         for signer in HmacV1Auth(keys), S3SigV4Auth(keys, "s3", "auto"):
             request = AWSRequest("PUT", f"{self.address}/box/k")
             signer.add_auth(request)
-            for added, status in ({}, 200), *(({name: "box/k"}, 403) for name in ("x-goog-copy-source", "x-amz-copy-source")):
+            for added, status in (({}, 200), ({"x-goog-copy-source": "box/k"}, 403),
+                                  ({"x-amz-copy-source": "box/k"}, 403)):
                 answer = requests.put(request.url, headers={**request.headers, **added}, timeout=60)
                 self.assertEqual(answer.status_code, status, (signer, added))
 
