@@ -8,11 +8,14 @@
 #include "common/base/parse.h"
 #include "objstore/api/azure/blob/new_blob.h"
 #include "objstore/api/azure/call/copy_source.h"
+#include "objstore/api/azure/call/customer_key.h"
 #include "objstore/api/azure/call/directory_mark.h"
 #include "objstore/api/azure/call/ignored.h"
 #include "objstore/api/azure/call/operations.h"
 #include "objstore/api/azure/call/rehydration.h"
 #include "objstore/api/azure/request/errors.h"
+#include "objstore/object/records/version_id.h"
+#include "objstore/object/records/versioning.h"
 
 namespace strata::azure {
 
@@ -113,11 +116,41 @@ async::Task<Result<object::ObjectInfo>> copy_sparse(const Call& call, const Sour
       change.kind = object::ChangeBytesRequest::Kind::kWrite;
       change.first = piece.first;
       change.body_bytes = piece.length;
+      change.conditions.if_generation = info.generation;  // not into a blob that replaced the copy
       CO_TRY_ASSIGN(
           info, co_await call.service.composed.change_bytes(std::move(change), open.body.get()));
     }
   }
   co_return std::move(info);
+}
+
+// Whether a write to the call's blob would remove the source's bytes.
+bool replaces_source(const Call& call, const Source& source) {
+  return source.bucket == call.bucket.name && source.info.key == call.target.blob &&
+         source.info.version_id == object::kNullVersion &&
+         object::versioning_of(call.bucket) != object::Versioning::kEnabled;
+}
+
+// Copies a blob onto itself: the bytes stay where they are.
+async::Task<Result<object::ObjectInfo>> copy_in_place(const Call& call, const Source& source,
+                                                      const NewBlob& blob) {
+  CO_TRY(check_customer_key(call, source.info));
+  NewBlob changed = blob;
+  changed.state.changed = call.now();
+  object::UpdateRequest update;
+  update.cause = call.cause;
+  update.name = call.current();
+  update.conditions = conditions_of(call, changed);
+  update.conditions.if_generation = source.info.generation;
+  update.conditions.if_metageneration = source.info.metageneration;
+  update.edit = [&blob](object::Attributes& attributes, object::Extras& extras) -> Status {
+    if (blob.extras.legal_hold) return not_supported("A legal hold in a copy onto its source");
+    attributes = blob.attributes;
+    extras.tags = blob.extras.tags;
+    extras.retention = blob.extras.retention;
+    return {};
+  };
+  co_return co_await call.service.store.update(std::move(update));
 }
 
 // If the request declares the source's checksum, verifies it before anything is written. Returns
@@ -147,7 +180,9 @@ ResponseTask copy_blob(const Call& call) {
   CO_TRY_ASSIGN(NewBlob blob, copied_blob(call, source, copy_id));
   CO_TRY(co_await inherit_as_blob(call, blob, source.info.size_bytes == 0));
   auto* copy = source.info.size_bytes > kBytesAtOnce ? copy_in_blocks : copy_at_once;
-  if (source.state.type != BlobType::kBlock) copy = copy_sparse;
+  if (source.state.type != BlobType::kBlock) {
+    copy = replaces_source(call, source) ? copy_in_place : copy_sparse;
+  }
   CO_TRY_ASSIGN(const object::ObjectInfo info, co_await copy(call, source, blob));
   CO_TRY_ASSIGN(Response response, changed_response(202, info));
   for (const auto& [name, value] : confirmed.all()) response.head.headers.add(name, value);

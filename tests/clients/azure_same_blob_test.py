@@ -1,0 +1,69 @@
+"""What stays of a blob when it is copied onto itself, sealed or undeleted, and which signatures reach it."""
+
+import datetime
+import unittest
+import uuid
+
+from azure.core.exceptions import HttpResponseError
+from azure.storage import blob as library
+
+from emulated import Emulated, call
+from plain_http import DEVELOPMENT
+from strata_server import wait_for
+
+PAGE = b"p" * 512
+
+
+def in_hours(hours):
+    return datetime.datetime.now(datetime.timezone.utc) + datetime.timedelta(hours=hours)
+
+
+class Blobs(Emulated):
+    def setUp(self):
+        self.container = self.azure().create_container("c" + uuid.uuid4().hex)
+
+    def blob(self, kind="BlockBlob"):
+        return self.container.upload_blob(kind, PAGE, kind, metadata={"a": "old"})
+
+    def container_sas(self, letters="r", **times):
+        return library.generate_container_sas(DEVELOPMENT.name, self.container.container_name,
+                                              DEVELOPMENT.for_azure(), permission=letters, **times)
+
+
+class Copies(Blobs):
+    def test_a_copy_onto_itself_keeps_the_bytes(self):
+        for status in None, "Suspended", "Enabled":
+            if status:
+                self.s3.put_bucket_versioning(Bucket=self.container.container_name,
+                                              VersioningConfiguration={"Status": status})
+            for kind in "BlockBlob", "AppendBlob", "PageBlob":
+                with self.subTest(status=status, kind=kind):
+                    blob = self.container.upload_blob(f"{kind}-{status}", PAGE, kind, metadata={"a": "old"})
+                    before = blob.get_blob_properties().etag
+                    blob.start_copy_from_url(blob.url, metadata={"b": "new"}, tags={"t": "1"})
+                    self.assertEqual(blob.download_blob().readall(), PAGE)
+                    after = blob.get_blob_properties()
+                    self.assertEqual((after.blob_type, after.metadata, after.copy.status, after.tag_count),
+                                     (kind, {"b": "new"}, "success", 1))
+                    self.assertNotEqual(after.etag, before)
+
+    def test_a_copy_onto_itself_heeds_and_keeps_the_lease(self):
+        blob = self.blob("AppendBlob")
+        lease = blob.acquire_lease()
+        with self.assertRaises(HttpResponseError) as refused:
+            blob.start_copy_from_url(blob.url)
+        self.assertEqual(refused.exception.error_code, "LeaseIdMissing")
+        blob.start_copy_from_url(blob.url, destination_lease=lease)
+        blob.append_block(b"more", lease=lease)
+        self.assertEqual(blob.download_blob().readall(), PAGE + b"more")
+
+    def test_a_snapshot_is_copied_onto_its_blob(self):
+        blob = self.blob("PageBlob")
+        snapshot = blob.create_snapshot()["snapshot"]
+        blob.clear_page(0, 512)
+        blob.start_copy_from_url(f"{blob.url}?snapshot={snapshot}")
+        self.assertEqual(blob.download_blob().readall(), PAGE)
+
+
+if __name__ == "__main__":
+    unittest.main()
