@@ -65,5 +65,16 @@ class Copies(Blobs):
         self.assertEqual(blob.download_blob().readall(), PAGE)
 
 
+class DataLake(Blobs):
+    def test_it_extends_no_sealed_blob_and_no_page_blob(self):
+        sealed = self.blob("AppendBlob")
+        sealed.seal_append_blob()
+        for blob, code in (sealed, "BlobIsSealed"), (self.blob("PageBlob"), "InvalidBlobType"):
+            sas = self.container_sas("a", expiry=in_hours(1))
+            status, answer = call("PATCH", f"{blob.url}?action=append&position=512&flush=true&{sas}", b"x")
+            self.assertEqual(status, 409)
+            self.assertEqual((answer["error"]["code"], blob.download_blob().readall()), (code, PAGE))
+
+
 if __name__ == "__main__":
     unittest.main()

@@ -34,7 +34,9 @@ Result<uint64_t> position_of(const gateway::Parameters& query) {
 }
 
 Status check_takes_data(const BlobState& state) {
-  return state.directory ? refuse(code::kInvalidBlobType, "A directory holds no data.") : Status();
+  if (state.directory) return refuse(code::kInvalidBlobType, "A directory holds no data.");
+  if (state.type == BlobType::kPage) return refuse(code::kInvalidBlobType);
+  return state.sealed ? refuse(code::kBlobIsSealed) : Status();
 }
 
 // The staged blocks that extend the file to exactly `position`. Fails if they leave a gap.
