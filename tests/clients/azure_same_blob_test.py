@@ -76,5 +76,14 @@ class DataLake(Blobs):
             self.assertEqual((answer["error"]["code"], blob.download_blob().readall()), (code, PAGE))
 
 
+class Undeleting(Blobs):
+    def test_the_lease_ends_with_the_blob(self):
+        self.azure().set_service_properties(delete_retention_policy=library.RetentionPolicy(True, 1))
+        blob = self.blob()
+        blob.delete_blob(lease=blob.acquire_lease())
+        blob.undelete_blob()
+        self.assertEqual(blob.get_blob_properties().lease.state, "available")
+
+
 if __name__ == "__main__":
     unittest.main()

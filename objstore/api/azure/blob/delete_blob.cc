@@ -182,6 +182,7 @@ ResponseTask undelete_blob(const Call& call) {
   restore.cause = call.cause;
   restore.conditions.if_generation = 0;  // not over a blob that was written meanwhile
   restore.conditions.hierarchy = hierarchy_of(call);
+  state.lease = Lease();  // it ended with the blob
   if (state.expires && *state.expires <= call.now()) state.expires.reset();  // or it would go again
   restore.conditions.decide = [&state](const object::ObjectInfo*, object::Extras& next) {
     next.azure = encode(state);
