@@ -85,5 +85,31 @@ class Undeleting(Blobs):
         self.assertEqual(blob.get_blob_properties().lease.state, "available")
 
 
+class Signatures(Blobs):
+    def test_that_of_a_container_reaches_snapshots(self):
+        blob = self.blob()
+        url = f"{blob.url}?snapshot={blob.create_snapshot()['snapshot']}"
+        blob.upload_blob(b"later", overwrite=True)
+        self.assertEqual(call("GET", f"{url}&{self.container_sas(expiry=in_hours(1))}"), (200, PAGE))
+
+    def test_that_of_a_snapshot_reaches_only_that(self):
+        blob = self.blob()
+        first, second = (blob.create_snapshot()["snapshot"] for _ in range(2))
+        sas = library.generate_blob_sas(DEVELOPMENT.name, blob.container_name, blob.blob_name, first,
+                                        DEVELOPMENT.for_azure(), permission="r", expiry=in_hours(1))
+        for query, status in (f"snapshot={first}&", 200), (f"snapshot={second}&", 403), ("", 403):
+            self.assertEqual(call("GET", f"{blob.url}?{query}{sas}")[0], status, query)
+
+    def test_that_of_a_blob_reaches_its_versions(self):
+        self.s3.put_bucket_versioning(Bucket=self.container.container_name,
+                                      VersioningConfiguration={"Status": "Enabled"})
+        blob = self.blob()
+        first = blob.get_blob_properties().version_id
+        blob.upload_blob(b"later", overwrite=True)
+        sas = library.generate_blob_sas(DEVELOPMENT.name, blob.container_name, blob.blob_name, None,
+                                        DEVELOPMENT.for_azure(), permission="r", expiry=in_hours(1))
+        self.assertEqual(call("GET", f"{blob.url}?versionid={first}&{sas}"), (200, PAGE))
+
+
 if __name__ == "__main__":
     unittest.main()

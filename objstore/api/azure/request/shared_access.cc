@@ -91,6 +91,12 @@ std::string canonical_name(const SasToken& sas, const Target& target,
   return depth == 0 ? name : name + "/" + path.substr(0, end);
 }
 
+// The snapshot or version that the SAS names. That of a container or directory reaches them all.
+std::string_view signed_time(const SasToken& sas, const gateway::Parameters& query) {
+  if (is_one_of(sas.resource, {"c", "d"})) return {};
+  return query.get(sas.resource == "bv" ? "versionid" : "snapshot");
+}
+
 // Adds the headers that `srh` names, and the parameters that `srq` names.
 void add_bound_values(const gateway::Parameters& query, const http::Headers& headers,
                       Lines& lines) {
@@ -244,7 +250,7 @@ std::string sas_string_to_sign(const SasToken& sas, const Target& target,
   if (version >= kWithAddresses) lines.of({"sip", "spr"});
   lines.of({"sv"});
   if (version >= kWithResource) {
-    lines.of({"sr"}).text(query.get(sas.resource == "bv" ? "versionid" : "snapshot"));
+    lines.of({"sr"}).text(signed_time(sas, query));
   }
   if (version >= kWithScope) lines.of({"ses"});
   if (sas.kind == SasToken::Kind::kDelegation && version >= kWithHeaders) {
