@@ -11,6 +11,8 @@ inline constexpr std::string_view kWrongService = "wrong_service";
 inline constexpr std::string_view kUnknownAccessKey = "unknown_access_key";
 inline constexpr std::string_view kWrongSignature = "wrong_signature";
 inline constexpr std::string_view kClockSkew = "clock_skew";
+inline constexpr std::string_view kUrlExpired = "url_expired";
+inline constexpr std::string_view kUrlNotYetValid = "url_not_yet_valid";
 inline constexpr std::string_view kSignatureVersion2Off = "signature_version2_off";
 inline constexpr std::string_view kUnverifiableToken = "unverifiable_token";
 // Access is denied, and the caller is not told why.

@@ -21,6 +21,8 @@ constexpr std::string_view kWrongSecretAdvice =
 constexpr std::string_view kClockAdvice =
     "The clock of the client is more than 15 minutes off that of the server's machine. Set it, "
     "and do not freeze it in tests.";
+constexpr std::string_view kExpiredUrlAdvice = "The signed URL has expired.";
+constexpr std::string_view kEarlyUrlAdvice = "The signed URL is not valid yet.";
 // Without an apostrophe: clients read the expected region from between the quotes before it.
 constexpr std::string_view kRegionAdvice =
     "The client signs for another region than that of the server. Set AWS_REGION as `strata env` "
@@ -47,8 +49,10 @@ constexpr auto kKnownRefusals = std::to_array<KnownRefusal>({
     {s3::code::kExpiredToken, {"The session of the temporary key has expired.", true}},
     {sigv4::kReasonTimeSkewed, {kClockAdvice}},
     {gateway::variant::kClockSkew, {kClockAdvice}},
-    {sigv4::kReasonExpired, {"The signed URL has expired.", true}},
-    {sigv4::kReasonNotYetValid, {"The signed URL is not valid yet.", true}},
+    {sigv4::kReasonExpired, {kExpiredUrlAdvice, true}},
+    {gateway::variant::kUrlExpired, {kExpiredUrlAdvice, true}},
+    {sigv4::kReasonNotYetValid, {kEarlyUrlAdvice, true}},
+    {gateway::variant::kUrlNotYetValid, {kEarlyUrlAdvice, true}},
     {sigv4::kReasonHeadersNotSigned, {"The request has a header that is not signed.", true}},
     {sigv4::kReasonHeaderMalformed, {"The Authorization header is malformed.", true}},
     {sigv4::kReasonUnsupportedScheme, {"The Authorization header is not one of AWS.", true}},

@@ -111,5 +111,14 @@ class Signatures(Blobs):
         self.assertEqual(call("GET", f"{blob.url}?versionid={first}&{sas}"), (200, PAGE))
 
 
+class Log(Blobs):
+    def test_it_says_that_a_signature_is_late_or_early(self):
+        url = self.blob().url
+        for times, words in (({"expiry": in_hours(-1)}, "has expired"),
+                             ({"start": in_hours(1), "expiry": in_hours(2)}, "is not valid yet")):
+            self.assertEqual(call("GET", f"{url}?{self.container_sas(**times)}")[0], 403)
+            wait_for(lambda: "The signed URL " + words in self.server.log(), 10, words)
+
+
 if __name__ == "__main__":
     unittest.main()

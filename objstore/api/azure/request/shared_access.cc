@@ -8,8 +8,10 @@
 #include "common/base/codec/http_date.h"
 #include "common/base/codec/text.h"
 #include "common/base/digest/checksum.h"
+#include "common/base/error_values.h"
 #include "common/base/parse.h"
 #include "common/base/strings.h"
+#include "common/gateway/error_variants.h"
 #include "objstore/api/azure/request/errors.h"
 
 namespace strata::azure {
@@ -40,6 +42,10 @@ constexpr Override kOverrides[] = {{"rscc", "cache-control"},
 Error malformed(std::string_view what) {
   return refuse(code::kAuthenticationFailed,
                 "Signature fields not well formed: " + std::string(what) + ".");
+}
+
+Error outside_time_frame() {
+  return refuse(code::kAuthenticationFailed, "Signature not valid in the specified time frame.");
 }
 
 class Lines {
@@ -272,8 +278,12 @@ std::string delegation_key(std::string_view account_key, const gateway::Paramete
 }
 
 Status check_sas(const SasToken& sas, const http::RequestHead& head, io::WallTime now) {
-  if ((sas.start && now < *sas.start) || !sas.expiry || now >= *sas.expiry) {
-    return refuse(code::kAuthenticationFailed, "Signature not valid in the specified time frame.");
+  if (!sas.expiry) return outside_time_frame();
+  if (now >= *sas.expiry) {
+    return outside_time_frame().with(error_value::kVariant, gateway::variant::kUrlExpired);
+  }
+  if (sas.start && now < *sas.start) {
+    return outside_time_frame().with(error_value::kVariant, gateway::variant::kUrlNotYetValid);
   }
   if (sas.protocols == "https" && !head.secure) return refuse(code::kProtocolMismatch);
   if (!sas.addresses.empty() && !in_range(sas.addresses, head.client)) {
