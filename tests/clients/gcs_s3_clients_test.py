@@ -6,6 +6,7 @@ import boto3
 from botocore.config import Config
 from botocore.exceptions import ClientError
 from emulated import Emulated, call
+from plain_http import AMAZON, OWNER, Line, Request
 from strata_server import ACCESS_KEY, SECRET_KEY
 
 
@@ -57,6 +58,17 @@ class S3Clients(Emulated):
         self.client.delete_object(**named, VersionId=str(first))
         self.assertEqual(self.status_of(self.client.get_object, **named, VersionId=str(first)), 404)
         self.assertEqual(self.client.get_object(**named)["Body"].read(), b"second")
+
+    def test_an_unsigned_delete_of_a_version_spares_the_live_object(self):
+        self.s3.put_bucket_versioning(Bucket="box", VersioningConfiguration={"Status": "Enabled"})
+        bucket = self.google().bucket("box")
+        first = bucket.get_blob("a b?").generation
+        self.client.put_object(Bucket="box", Key="a b?", Body=b"second")
+        for version, status in ("other", 400), (first, 204), (first, 404):
+            url = f"http://{self.listeners['gcs']}/box/a%20b%3F?versionId={version}"
+            self.assertEqual(call("DELETE", url)[0], status, version)
+            self.assertEqual(self.read("a b?"), b"second")
+        self.assertEqual(len(list(bucket.list_blobs(versions=True))), 1)
 
     def test_what_a_copy_cannot_do_is_refused(self):
         self.assertEqual(self.status_of(self.copy, Tagging="a=b"), 400)

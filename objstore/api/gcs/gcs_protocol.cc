@@ -253,11 +253,11 @@ class GcsProtocol::Handler final : public api::ObjectHandler {
             this};
   }
 
-  // S3's clients name a generation as a version.
+  // S3's clients name a generation as a version. A delete must never hit the live object instead.
   Status take_version_id() {
     const std::string_view id = query_.get("versionId");
     if (id.empty() || id == "null") return {};
-    if (!identity_.as_for_s3) {
+    if (!identity_.as_for_s3 && row_->handler != delete_object) {
       gateway::note_ignored(request_.summary, gateway::ParameterLocation::kQuery, "versionId");
       return {};
     }
