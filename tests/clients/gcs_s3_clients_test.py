@@ -70,6 +70,11 @@ class S3Clients(Emulated):
             self.assertEqual(self.read("a b?"), b"second")
         self.assertEqual(len(list(bucket.list_blobs(versions=True))), 1)
 
+    def test_the_version_null_is_the_live_one(self):
+        self.assertEqual(self.copy({"VersionId": "null"})[0], b"first")
+        answer = self.client.delete_objects(Bucket="box", Delete={"Objects": [{"Key": "a b?", "VersionId": "null"}]})
+        self.assertEqual((answer.get("Errors"), self.keys("")), (None, []))
+
     def test_what_a_copy_cannot_do_is_refused(self):
         self.assertEqual(self.status_of(self.copy, Tagging="a=b"), 400)
         upload = self.client.create_multipart_upload(Bucket="box", Key="k")["UploadId"]

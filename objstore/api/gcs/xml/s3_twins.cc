@@ -28,8 +28,8 @@ void add_copy_source(http::Headers& headers, std::string_view source) {
   const size_t version = source.find(kVersion);
   headers.add("x-goog-copy-source", std::string(source.substr(0, version)));
   if (version == std::string_view::npos) return;
-  headers.set("x-goog-copy-source-generation",
-              std::string(source.substr(version + kVersion.size())));
+  const std::string_view id = source.substr(version + kVersion.size());
+  if (id != "null") headers.set("x-goog-copy-source-generation", std::string(id));
 }
 
 }  // namespace

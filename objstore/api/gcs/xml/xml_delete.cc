@@ -59,9 +59,10 @@ Result<Deletions> parse_deletions(std::string_view text) {
 // The arguments outlive the task.
 async::Task<Status> delete_entry(const Call& call, const Deletion& entry) {
   std::optional<uint64_t> generation;
-  if (entry.version) generation = parse_u64(*entry.version);
-  if (entry.version && generation.value_or(0) == 0)
-    co_return invalid("VersionId is no generation.");
+  if (entry.version && *entry.version != "null") {
+    generation = parse_u64(*entry.version);
+    if (generation.value_or(0) == 0) co_return invalid("VersionId is no generation.");
+  }
   CO_TRY(co_await require(call, "s3:DeleteObject", entry.key, generation));
   const object::Conditions none;
   if (!generation) co_return co_await remove_object(call, entry.key, nullptr, none);
