@@ -75,6 +75,12 @@ class S3Clients(Emulated):
         answer = self.client.delete_objects(Bucket="box", Delete={"Objects": [{"Key": "a b?", "VersionId": "null"}]})
         self.assertEqual((answer.get("Errors"), self.keys("")), (None, []))
 
+    def test_the_holder_of_a_url_adds_no_retention_to_a_new_bucket(self):
+        url = self.client.generate_presigned_url("create_bucket", {"Bucket": "new"})
+        for added in {"x-goog-bucket-retention-period": "3600"}, {"x-goog-bucket-object-lock-enabled": "true"}:
+            self.assertEqual(call("PUT", url, b"", added)[0], 403, added)
+        self.assertEqual(call("PUT", url, b"")[0], 200)
+
     def test_what_a_copy_cannot_do_is_refused(self):
         self.assertEqual(self.status_of(self.copy, Tagging="a=b"), 400)
         upload = self.client.create_multipart_upload(Bucket="box", Key="k")["UploadId"]

@@ -121,6 +121,19 @@ sigv4::SigningKey signing_key(const SignatureScheme& scheme, std::string_view se
   return out;
 }
 
+// Fails for a header that begins with one of `prefixes` and is not signed.
+Status check_covered(const http::Headers& headers, const std::vector<std::string>& signed_names,
+                     std::initializer_list<std::string_view> prefixes) {
+  for (const auto& [name, value] : headers.all()) {
+    for (const std::string_view prefix : prefixes) {
+      if (name.starts_with(prefix) && !is_one_of(name, signed_names)) {
+        return not_signed("The header " + name);
+      }
+    }
+  }
+  return {};
+}
+
 }  // namespace
 
 Result<std::optional<SignatureClaim>> find_signature(const http::RequestHead& head,
@@ -146,29 +159,16 @@ Error not_signed(const std::string& what) {
 
 Status check_signed_headers(const http::Headers& headers,
                             const std::vector<std::string>& signed_names) {
-  for (const auto& [name, value] : headers.all()) {
-    for (const char* head :
-         {"x-goog-acl", "x-goog-copy-source", "x-goog-custom-time", "x-goog-encryption-kms-",
-          "x-goog-meta", "x-goog-object-lock-", "x-goog-storage-class", "x-http-method-override"}) {
-      if (name.starts_with(head) && std::ranges::find(signed_names, name) == signed_names.end()) {
-        return not_signed("The header " + name);
-      }
-    }
-  }
-  return {};
+  return check_covered(headers, signed_names,
+                       {"x-goog-acl", "x-goog-bucket-", "x-goog-copy-source", "x-goog-custom-time",
+                        "x-goog-encryption-kms-", "x-goog-meta", "x-goog-object-lock-",
+                        "x-goog-storage-class", "x-http-method-override"});
 }
 
 Status check_signed_twins(const http::Headers& headers,
                           const std::vector<std::string>& signed_names) {
-  for (const auto& [name, value] : headers.all()) {
-    for (const char* head :
-         {"x-amz-acl", "x-amz-copy-source", "x-amz-meta", "x-amz-storage-class"}) {
-      if (name.starts_with(head) && std::ranges::find(signed_names, name) == signed_names.end()) {
-        return not_signed("The header " + name);
-      }
-    }
-  }
-  return {};
+  return check_covered(headers, signed_names,
+                       {"x-amz-acl", "x-amz-copy-source", "x-amz-meta", "x-amz-storage-class"});
 }
 
 Status check_signature(const http::RequestHead& head, const SignatureClaim& claim,
