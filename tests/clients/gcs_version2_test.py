@@ -24,13 +24,13 @@ class Signing(unittest.TestCase):
             arguments=["--buckets", "box", "--gcs", "127.0.0.1:0", *self.arguments]))
         self.address = "http://" + self.server.status()["listeners"]["gcs"]
 
-    def put(self, key=ACCESS_KEY, secret=SECRET_KEY, age=0, added=(), query=""):
+    def put(self, key=ACCESS_KEY, secret=SECRET_KEY, age=0, added=(), query="", path="/box/a%20b"):
         date = email.utils.formatdate(time.time() - age, usegmt=True)
         text = f"PUT\n\ntext/plain\n{date}\nx-goog-meta-a:b\n/box/a%20b"
         signature = base64.b64encode(hmac.digest(secret.encode(), text.encode(), "sha1")).decode()
         headers = {"Date": date, "Content-Type": "text/plain", "x-goog-meta-a": "b", **dict(added),
                    "Authorization": f"GOOG1 {key}:{signature}"}
-        return requests.put(f"{self.address}/box/a%20b{query}", b"x", headers=headers, timeout=60).status_code
+        return requests.put(f"{self.address}{path}{query}", b"x", headers=headers, timeout=60).status_code
 
 
 class WithKeysOnly(Signing):
@@ -53,6 +53,11 @@ class WithKeysOnly(Signing):
                                   ({"x-amz-copy-source": "box/k"}, 403)):
                 answer = requests.put(request.url, headers={**request.headers, **added}, timeout=60)
                 self.assertEqual(answer.status_code, status, (signer, added))
+
+    def test_the_bucket_in_the_host_is_signed(self):
+        self.assertEqual(self.put(added={"Host": "server.localhost"}), 200)
+        self.assertEqual(self.put(added={"Host": "box.localhost"}, path="/a%20b"), 200)
+        self.assertEqual(self.put(added={"Host": "box.localhost"}), 403)
 
     def test_the_scheme_of_s3_is_verified(self):
         def client(secret):

@@ -164,7 +164,7 @@ class GcsProtocol::Handler final : public api::ObjectHandler {
   }
 
   Status authenticate() override {
-    TRY_ASSIGN(identity_, protocol_.authenticator_.identify(request_.head));
+    TRY_ASSIGN(identity_, protocol_.authenticator_.identify(request_.head, bucket_in_host_));
     if (form_) {
       TRY(authenticate_form());
     } else if (surface_ == Surface::kXml) {

@@ -59,9 +59,10 @@ std::string issuer_of(std::string_view authorization) {
 }
 
 Result<Identity> signer_of_version2_header(const http::RequestHead& head,
+                                           std::string_view bucket_in_host,
                                            const access::CredentialSource& credentials,
                                            const io::Clock& clock) {
-  TRY_ASSIGN(const Version2Claim claim, parse_version2_header(head, clock));
+  TRY_ASSIGN(const Version2Claim claim, parse_version2_header(head, clock, bucket_in_host));
   const auto owner = credentials.find(claim.access_key);
   if (owner == nullptr || !owner->session_token.empty()) return unknown_key();
   const auto was_signed = [&](const std::string& text) {
@@ -136,7 +137,8 @@ bool Authenticator::relies_on_url(const Identity& identity, const http::RequestH
   return options_.local.key.empty() || !api::why_not_local(options_.local, head).empty();
 }
 
-Result<Identity> Authenticator::identify(const http::RequestHead& head) const {
+Result<Identity> Authenticator::identify(const http::RequestHead& head,
+                                         std::string_view bucket_in_host) const {
   if (head.headers.count("authorization") > 1) return invalid("Two Authorization headers came.");
   Identity identity;
   TRY_ASSIGN(const std::optional<SignatureClaim> claim, find_signature(head, clock_));
@@ -169,7 +171,7 @@ Result<Identity> Authenticator::identify(const http::RequestHead& head) const {
   }
   const std::string_view sent = trim(head.headers.get("authorization"));
   if (options_.version2_headers && !signed_url && is_version2_header(sent)) {
-    Result<Identity> signer = signer_of_version2_header(head, credentials_, clock_);
+    Result<Identity> signer = signer_of_version2_header(head, bucket_in_host, credentials_, clock_);
     // Local programs, such as GDAL, sign so with keys that they have made up.
     const bool local =
         !options_.local.key.empty() && api::why_not_local(options_.local, head).empty();

@@ -52,7 +52,9 @@ class Authenticator {
                 AuthenticatorOptions options)
       : credentials_(credentials), clock_(clock), options_(std::move(options)) {}
 
-  [[nodiscard]] Result<Identity> identify(const http::RequestHead& head) const;
+  // bucket_in_host: the bucket that the request acts on, if its host names that.
+  [[nodiscard]] Result<Identity> identify(const http::RequestHead& head,
+                                          std::string_view bucket_in_host = {}) const;
 
   // Whether the request has its rights from a signed URL alone. A local program is the owner
   // without one.

@@ -52,7 +52,8 @@ bool is_version2_header(std::string_view authorization) noexcept {
   return authorization.starts_with(kGoogleScheme) || sigv4::is_v2_authorization(authorization);
 }
 
-Result<Version2Claim> parse_version2_header(const http::RequestHead& head, const io::Clock& clock) {
+Result<Version2Claim> parse_version2_header(const http::RequestHead& head, const io::Clock& clock,
+                                            std::string_view bucket_in_host) {
   const http::Headers& headers = head.headers;
   std::string_view sent = trim(headers.get("authorization"));
   Version2Claim claim;
@@ -77,6 +78,7 @@ Result<Version2Claim> parse_version2_header(const http::RequestHead& head, const
   request.content_type = headers.get("content-type");
   if (own_date == nullptr) request.date = headers.get("date");
   if (claim.of_s3) request.headers = headers.all();
+  request.bucket = bucket_in_host;  // the host itself is not signed
   request.path = head.path;
   request.query = parameters;
   const auto add_texts = [&] {
@@ -88,11 +90,7 @@ Result<Version2Claim> parse_version2_header(const http::RequestHead& head, const
   add_texts();
   // Clients may sign "/bucket/" but send "/bucket".
   const std::string with_slash = head.path + "/";
-  const std::string bucket = bucket_of_host(headers.get("host"));
-  if (!bucket.empty()) {
-    request.bucket = bucket;
-    add_texts();
-  } else if (head.path.size() > 1 && head.path.rfind('/') == 0) {
+  if (bucket_in_host.empty() && head.path.size() > 1 && head.path.rfind('/') == 0) {
     request.path = with_slash;
     add_texts();
   }

@@ -22,7 +22,9 @@ struct Version2Claim {
 [[nodiscard]] bool is_version2_header(std::string_view authorization) noexcept;
 // Fails if the header is malformed, if the request's date is missing or too far off, or if
 // something that the signature does not cover would change what the request does.
+// bucket_in_host: the bucket that the request acts on, if its host names that.
 [[nodiscard]] Result<Version2Claim> parse_version2_header(const http::RequestHead& head,
-                                                          const io::Clock& clock);
+                                                          const io::Clock& clock,
+                                                          std::string_view bucket_in_host = {});
 
 }  // namespace strata::gcs
