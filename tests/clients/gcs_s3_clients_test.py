@@ -75,6 +75,23 @@ class S3Clients(Emulated):
         answer = self.client.delete_objects(Bucket="box", Delete={"Objects": [{"Key": "a b?", "VersionId": "null"}]})
         self.assertEqual((answer.get("Errors"), self.keys("")), (None, []))
 
+    def test_a_listing_reports_buckets_of_another_project(self):
+        def send(method, path, project):
+            with Line(self.listeners["gcs"]) as line:
+                request = Request(method, path, headers={"x-amz-project-id": project})
+                self.assertEqual(line.send(AMAZON.in_header(request, line.host, OWNER)).status, 200)
+
+        send("PUT", "/of-one", "one")
+        send("GET", "/", "one")
+        self.assertNotIn("project-id", self.ignored())
+        send("GET", "/", "two")
+        self.assertIn("project-id", self.ignored())
+
+    def test_the_list_of_uploads_has_the_resumable_ones(self):
+        self.google().bucket("box").blob("resumed").create_resumable_upload_session()
+        self.assertEqual([one["Key"] for one in self.client.list_multipart_uploads(Bucket="box")["Uploads"]],
+                         ["resumed"])
+
     def test_the_holder_of_a_url_adds_no_retention_to_a_new_bucket(self):
         url = self.client.generate_presigned_url("create_bucket", {"Bucket": "new"})
         for added in {"x-goog-bucket-retention-period": "3600"}, {"x-goog-bucket-object-lock-enabled": "true"}:
