@@ -56,6 +56,16 @@ class Presigned(unittest.TestCase):
         self.assertEqual(texts(self.use_url(VERSION_4, "GET", in_zip, added=EXTRACT), "Key"), [])
         self.assertEqual(texts(self.use_url(VERSION_4, "GET", in_zip, signed=EXTRACT), "Key"), ["d/a.zip/inside"])
 
+    def test_a_url_for_a_listing_opens_no_stream_of_events(self):
+        for path in "/", "/box/":
+            for signer, status in (VERSION_2, 403), (VERSION_4, 200):
+                request = AWSRequest("GET", f"{self.server.endpoint}{path}?events=s3%3AObjectCreated%3A%2A")
+                signer.add_auth(request)
+                with contextlib.closing(http.client.HTTPConnection(self.server.s3_address, timeout=60)) as line:
+                    line.request("GET", request.url.removeprefix(self.server.endpoint))
+                    with line.getresponse() as response:
+                        self.assertEqual(response.status, status, path)
+
     def test_a_signed_switch_with_an_unknown_value_is_reported(self):
         self.use_url(VERSION_4, "DELETE", "/box/d", signed={"x-minio-force-delete": "yes"})
         self.assertEqual(texts(self.use_url(VERSION_4, "GET", "/box/?metadata=yes"), "Key"), ["d/a.zip"])

@@ -152,6 +152,11 @@ ResponseTask put_bucket_notification(const Call& call) {
 ResponseTask listen_bucket_notification(const Call& call) {
   const Service& service = call.service;
   if (service.events == nullptr) co_return not_implemented("listening for events");
+  // The holder of a URL for a listing could have added the parameter.
+  if (call.request.mechanism() == Mechanism::kQueryV2) {
+    co_return Error(Code::kPermissionDenied, code::kAccessDenied,
+                    "Signature Version 2 does not cover events. Please use AWS4-HMAC-SHA256.");
+  }
   object::BucketInfo bucket = call.bucket;
   if (call.operation.level == Level::kService) {
     // A user could otherwise hear of buckets that a policy denies it.
