@@ -59,6 +59,13 @@ class AccessLogs(Deliveries):
         self.assertEqual([re.findall('Signature=([^& "]*)', line["uri"] + line["referer"]) for line in self.lines()],
                          [["XXXX", "XXXX"]] * 2)
 
+    def test_a_referrer_loses_the_signatures_of_other_clouds(self):
+        self.enable()
+        for name in "X-Goog-Signature", "sig":
+            call("GET", f"{self.server.endpoint}/{self.source}/key", headers={"Referer": f"http://h/p?{name}=secret"})
+        self.assertEqual([line["referer"] for line in self.lines()],
+                         ['"http://h/p?X-Goog-Signature=XXXX"', '"http://h/p?sig=XXXX"'])
+
     def test_partitions_follow_the_moved_clock(self):
         self.advance("400d")
         self.enable(TargetObjectKeyFormat={"PartitionedPrefix": {"PartitionDateSource": "EventTime"}})

@@ -42,11 +42,11 @@ std::string logged_resource(const LoggedRequest& logged) {
   return name;
 }
 
-// Whoever reads the log must not be able to use a presigned URL.
+// Whoever reads the log must not be able to use a presigned URL. A referrer may be of any cloud.
 std::string logged_url(std::string_view before_query, std::string_view query) {
   constexpr std::string_view kSecrets =
       "signature x-amz-signature x-amz-security-token x-amz-server-side-encryption-customer-key "
-      "x-amz-copy-source-server-side-encryption-customer-key";
+      "x-amz-copy-source-server-side-encryption-customer-key x-goog-signature sig";
   std::string url(before_query);
   char separator = '?';
   for (const std::string_view pair : split(query, '&')) {
