@@ -66,6 +66,10 @@ class Keys(Emulated):
         last = self.control("POST", "requests/find", {})["requests"][-1]
         self.assertEqual((last["api"], last["ignored"]), ("kms", ["body:GrantTokens"]))
 
+    def test_a_refusal_does_not_deny_the_whole_service(self):
+        self.assertRaisesRegex(ClientError, "ListAliases: this server has no such operation", self.kms.list_aliases)
+        self.assertRaisesRegex(ClientError, "this server has no such service", self.aws("dynamodb").list_tables)
+
     def test_a_fault_for_all_apis_hits_it(self):
         with self.fault("error", error="denied", hits=1):
             self.assertEqual(self.outcome(self.describe, key_id="aws/s3"), "AccessDeniedException")

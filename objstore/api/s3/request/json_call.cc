@@ -10,6 +10,7 @@ namespace strata::s3 {
 namespace {
 
 constexpr std::string_view kTarget = "x-amz-target";
+constexpr std::string_view kKmsTargets = "TrentService.";
 constexpr size_t kTargetBytesMax = 128;
 
 // Drops the characters that would need escaping in a JSON string.
@@ -31,8 +32,10 @@ Response reject_json_call(const ParsedRequest& request) {
   response.head.headers.add("content-type", "application/x-amz-json-1.0");
   response.head.headers.add("x-amzn-errortype", "UnknownOperationException");
   const std::string other(other_service_of(request.head()));
-  response.body = R"({"__type":"UnknownOperationException","message":")" +
-                  plain(request.head().headers.get(kTarget)) + ": this server has no such service" +
+  const std::string target = plain(request.head().headers.get(kTarget));
+  const char* const missing = target.starts_with(kKmsTargets) ? "operation" : "service";
+  response.body = R"({"__type":"UnknownOperationException","message":")" + target +
+                  ": this server has no such " + missing +
                   (other.empty() ? "" : " (" + other + ")") + ". " +
                   std::string(kMissingServiceAdvice) + R"("})";
   return response;
