@@ -11,8 +11,8 @@ namespace {
 
 // Writes a request's line: the fields that all have, and then `more`.
 template <typename... More>
-void log_request(log::Level level, const http::ExchangeRecord& record,
-                 std::string_view listener_name, std::string_view operation, More... more) {
+void write_request_line(log::Level level, const http::ExchangeRecord& record,
+                        std::string_view listener_name, std::string_view operation, More... more) {
   const double milliseconds = std::chrono::duration<double, std::milli>(record.elapsed).count();
   log::write_batched(level, "request",
                      {{"id", record.request_id},
@@ -26,6 +26,19 @@ void log_request(log::Level level, const http::ExchangeRecord& record,
                       {"ms", milliseconds},
                       {"peer", record.peer},
                       more...});
+}
+
+// AWS's other APIs share the S3 port, so the listener's name does not identify them.
+template <typename... More>
+void log_request(log::Level level, const http::ExchangeRecord& record,
+                 std::string_view listener_name, std::string_view operation, More... more) {
+  const Api& api = api_of(record.summary);
+  if (api.is_aws && &api != &kS3Api) {
+    write_request_line(level, record, listener_name, operation, log::Field("api", api.name),
+                       more...);
+  } else {
+    write_request_line(level, record, listener_name, operation, more...);
+  }
 }
 
 }  // namespace

@@ -218,6 +218,14 @@ class Mistakes(MistakeCase):
                 self.assertIn("use http://", event["reason"])
                 self.assertTrue(event["error"])
 
+    def test_the_log_names_the_apis_that_share_the_s3_port(self):
+        self.aws("sqs").list_queues()
+        self.assertEqual(self.logged(wire="s3", operation="ListQueues").get("api"), "sqs")
+        self.assertRaises(ClientError, self.aws("iam").get_user, UserName="nobody")
+        self.assertEqual(self.logged(wire="s3", error="NoSuchEntity").get("api"), "iam")
+        self.aws().list_buckets()
+        self.assertNotIn("api", self.logged(wire="s3", operation="ListBuckets"))
+
     def test_a_client_that_waits_for_a_greeting(self):
         self.connect("gcs").close()  # as a health check does
         with self.connect("s3") as link:
