@@ -138,7 +138,8 @@ Status AttachJob::unmount_served_file() {
   const std::string disk = store_.disk_path(volume_);
   if (host::leads_to(disk, host::is_served_file)) (void)host::run_command({"umount", disk});
   TRY(host::unmount_lazily(disk, host::is_served_file));
-  if (!host::is_mounted(disk)) return {};
+  // A mount namespace that began later has a copy of the mount, which ends only with the file.
+  if (!host::is_mounted(disk)) return store_.remove_served_file(volume_);
   return Error(Code::kConflict, fmt::format("{} is still a mount point; unmount it first", disk));
 }
 
