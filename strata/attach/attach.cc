@@ -247,6 +247,10 @@ Result<Attached> attach_volume(io::FileSystem& files, const AttachRequest& given
   for (std::string& note : host::unopened_containers(out.attachment.device, request.read_only)) {
     out.notes.push_back(std::move(note));
   }
+  // The stored record goes on saying how the device was attached.
+  if (!request.mount.empty() && host::is_mounted_read_only(request.mount)) {
+    out.attachment.read_only = true;
+  }
   return out;
 }
 

@@ -18,6 +18,14 @@ class Notices(WithoutServer):
             self.detach(raw)
             self.assertEqual("mounted read-only" in printed, said, printed)
 
+    def test_json_calls_such_a_mount_read_only(self):
+        raw = self.image()
+        for feature, read_only in ("^read-only", False), ("read-only", True):
+            self.tool("tune2fs", "-O", feature, raw)
+            told = [self.attach(raw, "--mount", self.mount)["read_only"] for _ in range(2)]
+            self.detach(raw)
+            self.assertEqual(told, [read_only] * 2)
+
 
 if __name__ == "__main__":
     unittest.main()

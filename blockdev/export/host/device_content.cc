@@ -200,8 +200,7 @@ Status check_blocks_fit(const std::string& device) {
 
 // mount succeeds if a filesystem that is unfit for writing falls back to reading.
 std::string notice_if_read_only(const std::string& folder, std::string_view type) {
-  struct statvfs mounted{};
-  if (statvfs(folder.c_str(), &mounted) != 0 || (mounted.f_flag & ST_RDONLY) == 0) return {};
+  if (!is_mounted_read_only(folder)) return {};
   return fmt::format("mounted read-only, because this {} filesystem cannot be written{}", type,
                      type == "ntfs" ? "; Windows may have hibernated, as Fast Startup does" : "");
 }
@@ -277,6 +276,11 @@ std::vector<std::string> unopened_containers(const std::string& device, bool rea
     if (!advice.empty()) out.push_back(fmt::format("{} {}", part, advice));
   }
   return out;
+}
+
+bool is_mounted_read_only(const std::string& folder) {
+  struct statvfs mounted{};
+  return statvfs(folder.c_str(), &mounted) == 0 && (mounted.f_flag & ST_RDONLY) != 0;
 }
 
 Result<std::string> mount_device(const std::string& device, const std::string& folder,

@@ -45,6 +45,9 @@ inline constexpr std::string_view kLuksType = "crypto_LUKS";
 [[nodiscard]] std::vector<std::string> unopened_containers(const std::string& device,
                                                            bool read_only);
 
+// Whether the filesystem on that folder takes no writes, whatever its device does.
+[[nodiscard]] bool is_mounted_read_only(const std::string& folder);
+
 // What a read-only mount does if it fails, and the filesystem has a journal.
 enum class Journal : uint8_t {
   kMayIgnore,  // tries again without the journal
