@@ -109,6 +109,12 @@ bool is_known_to_server(const std::string& data, const std::string& name_or_file
                                    call_route(data, routes::kGetVolume, {target->volume}).ok());
 }
 
+bool has_device(const std::string& data, const std::string& name_or_file) {
+  const Result<AttachTarget> target = find_attach_target(data, name_or_file, true);
+  const auto record = target.ok() ? attachment_record(data, target->volume) : std::nullopt;
+  return record && record->method != host::kNoMethod;
+}
+
 // AWS's variables stay, for snapshots in a bucket of the user.
 void drop_server_settings() {
   constexpr std::array kStarts = {"STRATA_", "MINIO_", "LOCALSTACK_", "PUBSUB_", "NOTIFY_SOCKET"};
@@ -163,6 +169,12 @@ Result<std::string> PrivateServer::find(const std::string& data, const std::stri
 
 Status PrivateServer::become_owner(const std::string& data, const std::string& name_or_file) {
   const std::vector<PrivateFolder> found = private_folders_of(name_or_file);
+  const auto named = std::ranges::find(found, host::real_path(data), &PrivateFolder::path);
+  if (named != found.end() && named->owner != geteuid()) {
+    if (has_device(data, name_or_file)) return {};
+    TRY(host::become_invoking_user(named->owner));
+    return named->owner == geteuid() ? Status() : check_not_of_other_user(name_or_file);
+  }
   if (found.empty() || std::ranges::count(found, geteuid(), &PrivateFolder::owner) != 0) return {};
   if (is_known_to_server(data, name_or_file)) return {};
   for (const PrivateFolder& one : found) TRY(host::become_invoking_user(one.owner));

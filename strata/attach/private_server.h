@@ -25,7 +25,9 @@ class PrivateServer {
   [[nodiscard]] static Result<std::string> find(const std::string& data,
                                                 const std::string& name_or_file);
   // Under sudo: if only the user behind it has a server for this, the process becomes that user.
-  // Root must not act on records that the user can write.
+  // Root must not act on records that the user can write. It stays root only if `data` is that
+  // server's folder and the volume has a device, which nobody else can take away.
+  // kPermissionDenied if `data` is the folder of a user that it cannot become.
   [[nodiscard]] static Status become_owner(const std::string& data,
                                            const std::string& name_or_file);
   // kPermissionDenied, saying who can detach it, if another user has such a server.

@@ -90,6 +90,16 @@ Result<Detached> detach_target(const VolumeArguments& arguments, const AttachTar
   return out;
 }
 
+// After root has taken away a device that it had made on its user's private server.
+Status retire_as_owner(const VolumeArguments& arguments, Detached& done) {
+  TRY(PrivateServer::become_owner(arguments.data, arguments.name));
+  if (!PrivateServer::is_folder(arguments.data)) return {};
+  TRY_ASSIGN(const auto server, PrivateServer::open(host::real_path(arguments.data)));
+  TRY_ASSIGN(std::string stays, server->retire());
+  if (!stays.empty()) done.notes.push_back(std::move(stays));
+  return {};
+}
+
 ExitCode report_detached(const VolumeArguments& arguments, const Result<Detached>& done) {
   if (!done.ok()) return report_failure(done.error());
   print_json_or(arguments, *done,
@@ -109,7 +119,12 @@ ExitCode run_detach(const VolumeArguments& arguments) {
   if (!data->empty()) return report_detached(arguments, detach_privately(*data, arguments.name));
   const Result<AttachTarget> target = find_attach_target(arguments.data, arguments.name, true);
   if (!target.ok()) return report_usage(target.error());
-  return report_detached(arguments, detach_target(arguments, *target));
+  Result<Detached> done = detach_target(arguments, *target);
+  if (done.ok() && done->was_attached) {
+    const Status retired = retire_as_owner(arguments, *done);
+    if (!retired.ok()) done->notes.push_back(retired.error().message);
+  }
+  return report_detached(arguments, done);
 }
 
 }  // namespace strata::app

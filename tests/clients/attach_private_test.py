@@ -173,6 +173,23 @@ class WithoutRoot(WithoutServer):
         self.program = ["env", "SUDO_UID=65534", *as_root]
         self.assertIn("is detached", self.detach(image))
 
+    def test_sudo_with_the_data_folder_ends_the_server_too(self):
+        image, as_root = self.image(), self.program
+        self.become_nobody()
+        as_user = self.program
+        for with_device in (False, True):
+            self.program = as_user
+            data = self.attach(image)["data"]
+            if with_device:
+                self.program = ["env", "SUDO_UID=65534", *as_root]
+                self.attach(self.name, "--data", data, "--as", "fuse")
+            else:
+                self.program = as_root
+                self.assertIn("as that user", self.strata("volume", "detach", image, "--data", data, status=1).stderr)
+            self.program = ["env", "SUDO_UID=65534", as_user[-1]]
+            self.assertIn("is detached", self.strata("volume", "detach", image, "--data", data).stdout)
+            self.assertEqual(self.left_over(), [], with_device)
+
     def test_sudo_detaches_after_the_server_of_its_user_was_killed(self):
         image = self.image("qcow2")
         self.become_nobody()
