@@ -27,7 +27,15 @@ struct PowerCutArguments : ClientArguments {
   bool cancel = false;
 };
 
-std::string losses_text(const routes::CutVolume& volume) {
+// Whether the cut's only attachment is the device that `volume attach` made on this host.
+bool is_only_host_device(const std::string& data, const routes::CutVolume& volume) {
+  io::PosixFileSystem files;
+  const auto known = host::AttachmentStore(files, data).load(volume.name);
+  return known.ok() && *known && volume.attachments->size() == 1 &&
+         (*known)->token.starts_with(volume.attachments->front());
+}
+
+std::string losses_text(const std::string& data, const routes::CutVolume& volume) {
   if (!volume.problem.empty()) {
     return lines("{}: more may have survived than was asked for: {}\n", volume.name,
                  volume.problem);
@@ -51,14 +59,14 @@ std::string losses_text(const routes::CutVolume& volume) {
   }
   if (volume.attachments && !volume.attachments->empty()) {
     out += lines(
-        "  its attachment is cut off; restart the virtual machine, or end the programs that use it "
-        "and run: strata volume attach {}\n",
-        volume.name);
+        "  its attachment is cut off; {}end the programs that use it and run: strata volume attach "
+        "{}\n",
+        is_only_host_device(data, volume) ? "" : "restart the virtual machine, or ", volume.name);
   }
   return out;
 }
 
-std::string power_cut_text(const routes::PowerCut& cut) {
+std::string power_cut_text(const std::string& data, const routes::PowerCut& cut) {
   if (cut.state == CutState::kCancelled) return "the power cut is cancelled\n";
   std::string out = cut.state == CutState::kArmed ? "power cut armed" : "power cut";
   const auto [at_write, at_flush] = cut.trigger;
@@ -71,7 +79,7 @@ std::string power_cut_text(const routes::PowerCut& cut) {
   }
   out += "\n";
   if (cut.state == CutState::kArmed) return out;
-  for (const routes::CutVolume& volume : cut.volumes) out += losses_text(volume);
+  for (const routes::CutVolume& volume : cut.volumes) out += losses_text(data, volume);
   return out;
 }
 
@@ -141,7 +149,7 @@ ExitCode cut_power(const PowerCutArguments& given) {
   const Result<routes::PowerCut> cut = request_power_cut(given);
   if (!cut.ok()) return report(cut.error());
   bool whole = given.cancel || cut->state != CutState::kCancelled;
-  std::string text = power_cut_text(*cut);
+  std::string text = power_cut_text(given.data, *cut);
   for (const routes::CutVolume& one : cut->volumes) {
     whole = whole && one.problem.empty();
     for (const std::string& warning : cut_off_mounts(given.data, one)) {

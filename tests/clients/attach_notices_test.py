@@ -26,6 +26,14 @@ class Notices(WithoutServer):
             self.detach(raw)
             self.assertEqual(told, [read_only] * 2)
 
+    def test_a_power_cut_of_a_device_speaks_of_no_virtual_machine(self):
+        raw = self.image()
+        data = self.attach(raw)["data"]
+        self.strata("volume", "set", self.name, "--layer", "volatile-cache", "--data", data)
+        told = self.strata("volume", "power-cut", self.name, "--data", data).stdout
+        self.detach(raw)
+        self.assertIn(f"cut off; end the programs that use it and run: strata volume attach {self.name}", told)
+
 
 if __name__ == "__main__":
     unittest.main()
