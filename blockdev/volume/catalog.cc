@@ -116,7 +116,13 @@ VolumeInfo Catalog::Impl::describe(Entry& entry) {
                     "errors; mend an attachment with `strata volume attach {}`",
                     info.name)};
   }
-  if (entry.device == nullptr) return info;
+  if (entry.device == nullptr) {
+    const auto is_meter = [](const auto& one) {
+      return std::holds_alternative<layers::MeterSpec>(one);
+    };
+    if (std::ranges::any_of(entry.layers, is_meter)) info.meter = entry.last_meter;
+    return info;
+  }
   const layers::LayerStack& stack = *entry.device->stack;
   info.open = true;
   info.meter = stack.meter();

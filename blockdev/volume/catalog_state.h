@@ -71,6 +71,8 @@ struct Entry {
   uint32_t device_users GUARDED_BY(device_mutex) = 0;
   uint32_t device_writers GUARDED_BY(device_mutex) = 0;  // counted in a cluster only
   std::unique_ptr<OpenDevice> device GUARDED_BY(device_mutex);
+  // What its meter showed when it was last closed.
+  std::vector<layers::Meter::Snapshot> last_meter GUARDED_BY(device_mutex);
   // For the holder of a lease. It needs no mutex: `device` does not change while it has users.
   [[nodiscard]] OpenDevice& leased_device() const noexcept NO_THREAD_SAFETY_ANALYSIS {
     return *device;

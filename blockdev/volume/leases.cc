@@ -40,6 +40,7 @@ class Catalog::Impl::Lease final : public device::ExportLease {
         // A failed flush is remembered; the next examination finds an image that is gone.
         (void)catalog_.check_open_image(*entry_);
         last = std::move(entry_->device);
+        entry_->last_meter = last->stack->meter();
         if (catalog_.metadata_of(*entry_).device) entry_->cache->write_back();
       }
       last.reset();

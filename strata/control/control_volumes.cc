@@ -175,10 +175,12 @@ routes::Volume describe_volume(const volume::VolumeInfo& info) {
     out.io = info.io == layers::IoState::kStalled ? "stalled" : "degraded";
   }
   if (info.cache.capacity != 0) out.unflushed = {info.cache.writes, info.cache.bytes};
-  if (!info.open) return out;
-  out.iops_credit = info.iops_credit;
-  out.bytes_credit = info.bytes_credit;
-  out.faults = info.faults;
+  if (info.open) {
+    out.iops_credit = info.iops_credit;
+    out.bytes_credit = info.bytes_credit;
+    out.faults = info.faults;
+  }
+  if (!info.open && info.meter.empty()) return out;
   auto& meter = out.meter.emplace();
   for (size_t kind = 0; kind < info.meter.size(); ++kind) {
     const layers::Meter::Snapshot& seen = info.meter[kind];
