@@ -109,12 +109,19 @@ ExitCode create_snapshot(const SnapshotArguments& given) {
 
 std::string snapshots_text(const routes::SnapshotList& list) {
   if (list.snapshots.empty()) return "no snapshots; make one with: strata snapshot create VOLUME\n";
-  constexpr auto kRow = "{:<32} {:<20} {:>10} {:>10} {:>10}  {:<20}  {}\n";
-  std::string out = fmt::format(kRow, "NAME", "VOLUME", "SIZE", "DATA", "NEW", "CREATED", "KEY");
+  size_t name_width = 32;
+  size_t volume_width = 20;
   for (const routes::Snapshot& one : list.snapshots) {
-    out += fmt::format(kRow, one.name, one.volume_name, format_size(one.size_bytes),
-                       format_size(one.data_bytes), format_size(one.new_bytes),
-                       utc_time(one.created_ms), one.key.value_or("-"));
+    name_width = std::max(name_width, one.name.size());
+    volume_width = std::max(volume_width, one.volume_name.size());
+  }
+  constexpr auto kRow = "{:<{}} {:<{}} {:>10} {:>10} {:>10}  {:<20}  {}\n";
+  std::string out = fmt::format(kRow, "NAME", name_width, "VOLUME", volume_width, "SIZE", "DATA",
+                                "NEW", "CREATED", "KEY");
+  for (const routes::Snapshot& one : list.snapshots) {
+    out += fmt::format(kRow, one.name, name_width, one.volume_name, volume_width,
+                       format_size(one.size_bytes), format_size(one.data_bytes),
+                       format_size(one.new_bytes), utc_time(one.created_ms), one.key.value_or("-"));
   }
   return out;
 }

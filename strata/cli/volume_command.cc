@@ -5,6 +5,7 @@
 #include <fmt/format.h>
 
 #include <CLI/CLI.hpp>
+#include <algorithm>
 
 #include "blockdev/volume/catalog.h"
 #include "common/base/parse.h"
@@ -113,12 +114,19 @@ std::string volume_text(const routes::Volume& volume) {
 
 std::string volumes_text(const routes::VolumeList& list) {
   if (list.volumes.empty()) return "no volumes; make one with: strata volume create NAME SIZE\n";
-  constexpr auto kRow = "{:<24} {:>12} {:>12} {:>8}  {:<8}  {}\n";
-  std::string out = fmt::format(kRow, "NAME", "SIZE", "ALLOCATED", "CLIENTS", "PROFILE", "KEY");
+  size_t name_width = 24;
+  size_t profile_width = 8;
   for (const routes::Volume& one : list.volumes) {
-    out +=
-        fmt::format(kRow, one.name, format_size(one.size_bytes), format_size(one.allocated_bytes),
-                    one.clients, one.profile, one.key.value_or("-") + one.problem_suffix());
+    name_width = std::max(name_width, one.name.size());
+    profile_width = std::max(profile_width, one.profile.size());
+  }
+  constexpr auto kRow = "{:<{}} {:>12} {:>12} {:>8}  {:<{}}  {}\n";
+  std::string out = fmt::format(kRow, "NAME", name_width, "SIZE", "ALLOCATED", "CLIENTS", "PROFILE",
+                                profile_width, "KEY");
+  for (const routes::Volume& one : list.volumes) {
+    out += fmt::format(kRow, one.name, name_width, format_size(one.size_bytes),
+                       format_size(one.allocated_bytes), one.clients, one.profile, profile_width,
+                       one.key.value_or("-") + one.problem_suffix());
   }
   return out;
 }

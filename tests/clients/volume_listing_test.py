@@ -28,6 +28,14 @@ class Listing(unittest.TestCase):
         self.printed("volume", "set", "db", "--layer", "none")
         self.assertNotIn("meter", self.shown("db"))
 
+    def test_long_names_keep_the_columns(self):
+        for name, profile in ("db", "local"), ("pvc-" + "0" * 50, "pd-balanced"):
+            self.printed("volume", "create", name, "1M", "--profile", profile)
+            self.printed("snapshot", "create", name)
+        for kind in ("volume", "snapshot"):
+            head, *rows = self.printed(kind, "list").splitlines()
+            self.assertEqual([row.rindex("-") for row in rows], [head.index("KEY")] * 2, rows)
+
 
 if __name__ == "__main__":
     unittest.main()
