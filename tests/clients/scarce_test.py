@@ -93,6 +93,13 @@ class Scarce(unittest.TestCase):
         server = self.full_of_idle_connections(lambda server: server.s3_address, 95, STRATA_IO="threads")
         self.expect_answers_on_new_connections(server)
 
+    def test_nbd_does_not_log_each_try_to_accept(self):
+        server = self.full_of_idle_connections(lambda server: server.s3_address, 95, STRATA_IO="threads")
+        newcomers = self.newcomers(server.nbd_address)
+        for connection in newcomers:
+            self.assertEqual(connection.recv(8), b"NBDMAGIC")
+        self.assertLessEqual(server.log().count("nbd.accept_failed"), len(newcomers) + 1)
+
     def test_a_start_names_the_limit_that_is_enough(self):
         server = LimitedServer(64, environment={"STRATA_BUCKETS": "box", "STRATA_VOLUMES": "disk:16M"})
         self.addCleanup(server.__exit__)

@@ -2,6 +2,7 @@
 #include "blockdev/export/nbd/queue_thread.h"
 
 #include <algorithm>
+#include <utility>
 
 #include "common/base/check.h"
 #include "common/base/descriptor_shortage.h"
@@ -254,6 +255,7 @@ void QueueThread::accepted(Accept& accept, int32_t result) {
   own_thread_.check();
   accept.started = false;
   if (result >= 0) {
+    accept.failing = false;
     accept.arrived = UniqueFd(result);
     if (!may_use(result, DescriptorUse::kConnection)) {
       log::warning("nbd.few_descriptors",
@@ -261,7 +263,9 @@ void QueueThread::accepted(Accept& accept, int32_t result) {
                     {"note", "new connections wait for others to end; raise ulimit -n for more"}});
     }
   } else if (result == -EMFILE || result == -ENFILE || result == -ENOMEM || result == -ENOBUFS) {
-    log::warning("nbd.accept_failed", {{"error", errno_error(-result, "accept").message}});
+    if (!std::exchange(accept.failing, true)) {
+      log::warning("nbd.accept_failed", {{"error", errno_error(-result, "accept").message}});
+    }
     pause_accepts();
     return;
   } else if (result == -EBADF || result == -EINVAL || result == -ENOTSOCK) {

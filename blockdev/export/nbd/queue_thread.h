@@ -65,6 +65,7 @@ class QueueThread {
     Listener listener;
     UniqueFd arrived;  // accepted, but waiting for the descriptor budget
     bool started = false;
+    bool failing = false;  // only the first of the failures in a row is logged
   };
 
   QueueThread(ServerShared& shared, std::unique_ptr<ring::Ring> ring,

@@ -99,6 +99,8 @@ class Server::Loop {
   ThreadChecker own_thread_;
   Accept accept_ GUARDED_BY(own_thread_);
   SteadyTime retry_accept_ GUARDED_BY(own_thread_) = SteadyTime::max();
+  // Only the first of the failures in a row is logged.
+  bool accept_failing_ GUARDED_BY(own_thread_) = false;
   std::unique_ptr<Session> session_ GUARDED_BY(own_thread_);
   UniqueFd waiting_ GUARDED_BY(own_thread_);  // the next front end, until the last one has gone
   SteadyTime now_ GUARDED_BY(own_thread_){};
@@ -171,9 +173,12 @@ void Server::Loop::arm_accept() {
 void Server::Loop::accepted(int32_t result) noexcept {
   own_thread_.check();
   if (result >= 0) {
+    accept_failing_ = false;
     arrive(UniqueFd(result));
   } else if (result == -EMFILE || result == -ENFILE || result == -ENOMEM || result == -ENOBUFS) {
-    log::warning("vhost_user.accept_failed", {{"error", errno_error(-result, "accept").message}});
+    if (!std::exchange(accept_failing_, true)) {
+      log::warning("vhost_user.accept_failed", {{"error", errno_error(-result, "accept").message}});
+    }
     report_descriptor_shortage();
     retry_accept_ = std::chrono::steady_clock::now() + kAcceptPause;
     return;
