@@ -1,5 +1,6 @@
 """strata volume import: images of several files, archives, partitions, exact sizes, and whose files are read."""
 
+import functools
 import gzip
 import http.cookiejar
 import http.server
@@ -176,6 +177,19 @@ class References(Images):
         with http.server.HTTPServer(("127.0.0.1", 0), Files) as web:
             threading.Thread(target=web.handle_request, daemon=True).start()
             self.assertIn("no other file is read", self.refusal(f"http://127.0.0.1:{web.server_port}/top.qcow2"))
+
+    def test_brackets_in_a_url_are_part_of_its_name(self) -> None:
+        for name in ("disk1", "disk2"):
+            (self.folder / name).write_bytes(bytes(MIB))
+        (self.folder / "disk[1-2]").write_bytes(self.content)
+        files = functools.partial(http.server.SimpleHTTPRequestHandler, directory=str(self.folder))
+        with http.server.HTTPServer(("127.0.0.1", 0), files) as web:
+            threading.Thread(target=web.serve_forever, daemon=True).start()
+            try:
+                self.server.run_verb("volume", "import", "disk", f"http://127.0.0.1:{web.server_port}/disk[1-2]")
+            finally:
+                web.shutdown()
+        self.assertTrue(self.take("disk") == self.content)
 
     def test_the_console_reads_no_other_file(self) -> None:
         browser = urllib.request.build_opener(urllib.request.HTTPCookieProcessor(http.cookiejar.CookieJar()))

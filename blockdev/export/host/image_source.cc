@@ -23,11 +23,12 @@ Result<NamedImage> fetch_image(const std::string& source, const std::string& dat
     return NamedImage{std::move(file), source};
   }
   TRY_ASSIGN(UnnamedFile download, scratch_file(data, "download"));
-  // A download that stalls for a minute has failed.
-  TRY(write_output_sparse(
-      {"curl", "--fail", "--location", "--silent", "--show-error", "--proto", "=http,https",
-       "--connect-timeout", "60", "--speed-limit", "1", "--speed-time", "60", source},
-      download, data));
+  // A download that stalls for a minute has failed. Without --globoff, {a,b} and [1-2] in the URL
+  // would stand for several files, which would be joined.
+  TRY(write_output_sparse({"curl", "--globoff", "--fail", "--location", "--silent", "--show-error",
+                           "--proto", "=http,https", "--connect-timeout", "60", "--speed-limit",
+                           "1", "--speed-time", "60", source},
+                          download, data));
   TRY_ASSIGN(auto file, LocalImage::of(std::move(download)));
   return NamedImage{std::move(file), source.substr(0, source.find('?'))};
 }
