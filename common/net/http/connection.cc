@@ -255,7 +255,8 @@ void Connection::report_silence() noexcept {
   if (std::chrono::steady_clock::now() - began_ < kSilenceReported) return;
   shard_.common.observer->connection_failed(
       peer_, "NoRequest",
-      "the client waited and sent no request; if it is an NBD client, it needs the NBD port");
+      "the client waited and sent no request; that is normal for a spare connection of a pool or "
+      "a browser, but an NBD client needs the NBD port");
 }
 
 async::Task<void> Connection::linger() {
