@@ -6,6 +6,7 @@
 
 #include <atomic>
 #include <optional>
+#include <utility>
 #include <vector>
 
 #include "common/base/mutex.h"
@@ -113,16 +114,25 @@ struct ReplicaBlobWriter::Step {
 class ReplicaBlobWriter::StepTimer final : public async::Timer {
  public:
   StepTimer(Step& step, const Files& files) : step_(step), files_(files) {
-    async::EventLoop::current().set_timer(*this, Deadline::after(files.core.drive_timeout));
+    wait(files.core.drive_timeout - files.core.last_chance());
   }
   ~StepTimer() { async::EventLoop::current().clear_timer(*this); }
   StepTimer(const StepTimer&) = delete;
   StepTimer& operator=(const StepTimer&) = delete;
-  void expired() noexcept override { step_.give_up(files_); }
+  void expired() noexcept override {
+    if (std::exchange(late_, true)) {
+      step_.give_up(files_);
+    } else {
+      wait(files_.core.last_chance());
+    }
+  }
 
  private:
+  void wait(Duration time) { async::EventLoop::current().set_timer(*this, Deadline::after(time)); }
+
   Step& step_;
   const Files& files_;
+  bool late_ = false;
 };
 
 }  // namespace strata::store::local

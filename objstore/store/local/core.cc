@@ -13,8 +13,6 @@
 namespace strata::store::local {
 
 namespace {
-// Health checks per drive timeout.
-constexpr int kPollsPerTimeout = 8;
 
 // Whether the drive is marked as holding misplaced rows. True if the mark cannot be read.
 bool may_have_strays(const Member& member) {
@@ -85,7 +83,7 @@ Core::Core(Members opened, const Recovered& recovered, Deps deps)
   for (const LeftOut& folder : left_out) {
     if (folder.has_left && drive_left) drive_left(folder.path);
   }
-  monitor_.emplace(drive_loop(), drive_timeout / kPollsPerTimeout, [this] { poll_drives(); });
+  monitor_.emplace(drive_loop(), last_chance(), [this] { poll_drives(); });
 }
 
 void Core::free_dropped(std::vector<DroppedBlobs> free) {
@@ -110,7 +108,10 @@ void Core::free_dropped(std::vector<DroppedBlobs> free) {
 
 void Core::poll_drives() {
   for (size_t i = 0; i < instances(); ++i) {
-    if (!instance(i).drive || !drive(i).committer().stuck(drive_timeout)) continue;
+    if (!instance(i).drive) continue;
+    const bool was_late = late_[i];
+    late_[i] = drive(i).committer().stuck(drive_timeout - last_chance());
+    if (!was_late || !drive(i).committer().stuck(drive_timeout)) continue;
     if (drive(i).space().has_waiting_write()) {
       drive(i).committer().notify_overdue();  // it resumes when there is space
       continue;

@@ -6,6 +6,7 @@
 
 #include <array>
 #include <atomic>
+#include <bitset>
 #include <memory>
 #include <optional>
 #include <set>
@@ -82,6 +83,9 @@ struct Core {
   // assignment that was ever in service.
   [[nodiscard]] const DriveInstance& instance(size_t number) const { return *instances_[number]; }
   [[nodiscard]] drive::Drive& drive(size_t number) const { return *instances_[number]->drive; }
+  // The end of drive_timeout. It begins only when a write has been seen to be late, since the whole
+  // process may have been paused until then.
+  [[nodiscard]] Duration last_chance() const noexcept { return drive_timeout / 8; }
   // The number of the next instance. Only one thread at a time may add instances.
   [[nodiscard]] size_t next_instance() const { return instance_count_.load(); }
   [[nodiscard]] bool can_add_instance() const { return next_instance() < kInstancesMax; }
@@ -170,6 +174,7 @@ struct Core {
   [[nodiscard]] std::string why_not(const Assignment& assignment) const;
   // Adds why_not() to the message, and variant::kDriveWaits if it applies.
   [[nodiscard]] Error with_why_not(Error error, const Assignment& assignment) const;
+  std::bitset<kInstancesMax> late_;  // as the last poll_drives() saw them; on the drives' loop only
   std::optional<DriveMonitor> monitor_;
 };
 
