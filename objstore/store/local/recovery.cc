@@ -238,7 +238,7 @@ Status Recovery::check_named() {
   if (options.empty()) return {};
   return Error(
       Code::kConflict,
-      fmt::format("without the lost drives, the complete ones may lack acknowledged writes. "
+      fmt::format("the complete drives may lack acknowledged writes. "
                   "Bring back the newest folder of each drive below. If that is gone for good, "
                   "and what only it has with it, add `{}`, and take away a folder whose log is "
                   "empty or damaged{}",
