@@ -107,7 +107,8 @@ Status Generations::admit(drive::Drive& returning) {
   Status begun = begin(keep_members(record_), drives);
   TRY(returning.health().check());
   if (begun.ok() || !has_epoch_) return begun;
-  // Drives that return one by one must not each wait for a majority.
+  // Drives that return one by one must not each wait for a majority. A generation that is in doubt
+  // does no harm here, since it has the same lists.
   return returning.change_identity(with_promise_of(record_, returning.identity()));
 }
 
