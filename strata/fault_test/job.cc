@@ -139,7 +139,11 @@ class JobRun {
     if (context_.copy != nullptr) TRY(context_.copy->restore_and_enter());
     // An earlier run's `aws configure` must not count, and some clients warn of missing files.
     for (const char* const file : kAwsFileVariables) {
-      std::ofstream(environment_variable(file)).close();
+      const std::string path = environment_variable(file);
+      // A command may have made it a link to a file of the user's, which must not be emptied.
+      if (unlink(path.c_str()) != 0 && errno != ENOENT)
+        return errno_error(errno, "removing " + path);
+      std::ofstream(path).close();
     }
     return saved_.restore_files();
   }

@@ -162,5 +162,9 @@ class Emulator(Server):
             self._control.call("POST", "reset")
         else:
             self.states.restore(self.reset_state)
+        # `aws configure` may have written to it. A test may have made it a link to a file that must not be emptied.
         with contextlib.suppress(FileNotFoundError):
-            os.truncate(self._aws_config, 0)  # `aws configure` may have written to it
+            status = os.lstat(self._aws_config)
+            if status.st_size > 0 or status.st_nlink > 1:
+                self._aws_config.unlink()
+                self._aws_config.touch()
