@@ -102,7 +102,10 @@ class FolderCopyPlanner {
         std::filesystem::weakly_canonical(given, no_path).lexically_relative(plan_.folder);
     if (path.ends_with('/')) path.pop_back();
     if (path.empty()) return;
-    const auto is_below = std::bind_front(lies_in_tree, given.lexically_normal().string());
+    // Also as it is spelled, since only such a path is led to the copy.
+    const auto is_below = [&given](const std::string& top) {
+      return lies_in_tree(given, top) && lies_in_tree(given.lexically_normal(), top);
+    };
     if (!is_below(plan_.folder) && std::ranges::none_of(plan_.names, is_below))
       from_outside_.insert(path);
     named_.insert(std::move(path));

@@ -128,12 +128,15 @@ Result<bool> FolderCopy::copy_entry(const std::string& path, const FileStatus& s
   if (S_ISLNK(status.st_mode)) {
     std::filesystem::path target = std::filesystem::read_symlink(from, failed);
     // Not of the link itself, whose target may not exist yet.
-    const std::string real = std::filesystem::weakly_canonical(
-        std::filesystem::path(from).parent_path() / target, failed);
-    if (!(real + "/").starts_with(entry_path(plan_.folder, ""))) {
+    const std::filesystem::path named = std::filesystem::path(from).parent_path() / target;
+    const std::string real = std::filesystem::weakly_canonical(named, failed);
+    const auto is_inside = [this](const std::string& one) {
+      return (one + "/").starts_with(entry_path(plan_.folder, ""));
+    };
+    if (!is_inside(real)) {
       links_out_.insert(path);
-    } else if (target.is_absolute()) {
-      target = base_ + real;
+    } else if (target.is_absolute() || !is_inside(named.lexically_normal())) {
+      target = base_ + real;  // a link above the folder would lead back to the real one
     }
     std::filesystem::create_symlink(target, to, failed);
   } else if (is_copied && S_ISDIR(status.st_mode)) {

@@ -41,6 +41,23 @@ class LinkedFiles(LauncherCase):
         self.output("python3", "-c", LINK_AND_RESET)
         self.assertEqual((self.home / "settings").read_text(), SETTINGS)
 
+    def in_project(self, *command):
+        (self.home / "project/out").mkdir(parents=True, exist_ok=True)
+        script = 'cd project && exec strata fault-test --list --buckets shop:public -- "$@"'
+        return self.finish(self.start("sh", "-c", script, "sh", *command))[1]
+
+    def test_a_link_that_returns_to_the_folder_from_outside_leads_to_the_copy(self):
+        (self.home / "project").mkdir()
+        (self.home / "alias").symlink_to(self.home / "project")
+        (self.home / "project/latest").symlink_to("../alias/out")
+        self.in_project("sh", "-c", f"touch latest/new && test -f out/new && {REQUEST}")
+        self.assertEqual(list((self.home / "project/out").iterdir()), [])
+
+    def test_a_path_that_is_not_led_to_the_copy_is_named(self):
+        for path in (f"{self.home}//project/out", f"{self.home}/tmp/../project/out"):
+            with self.subTest(path):
+                self.assertIn(f"nor undone: {self.home}/project/out\n", self.in_project("sh", "-c", REQUEST, path))
+
 
 if __name__ == "__main__":
     unittest.main(verbosity=2)
