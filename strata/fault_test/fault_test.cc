@@ -13,6 +13,7 @@
 #include <list>
 
 #include "common/base/escape.h"
+#include "common/base/plural.h"
 #include "common/runtime/harness/worker.h"
 #include "strata/base/terminal.h"
 #include "strata/exec/own_network.h"
@@ -135,8 +136,8 @@ class FaultTest {
     if (!done.ok()) harness::show_error(output_, done.error().message);
     if (const uint64_t passed = report.count(fault_test::Outcome::kPassed);
         !done.ok() && !failed && passed > 0) {
-      output_.note(fmt::format("Until then, {} had passed and none had failed.",
-                               fault_test::counted(passed, "fault")));
+      output_.note(
+          fmt::format("Until then, {} had passed and none had failed.", count_of(passed, "fault")));
     }
     return done.ok() && !failed ? ExitCode::kOk : ExitCode::kFailed;
   }

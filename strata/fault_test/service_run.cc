@@ -8,6 +8,7 @@
 #include <csignal>
 
 #include "common/base/parse.h"
+#include "common/base/plural.h"
 #include "common/runtime/harness/processes.h"
 #include "common/runtime/harness/worker.h"
 #include "strata/base/control_client.h"
@@ -215,7 +216,7 @@ std::string ServiceRun::why_not_finished() const {
   if (state_.running && state_.failures > 0) return "still waited for a response after " + time;
   const uint64_t left = state_.backlog.total();
   if (left == 0) return {};
-  return fmt::format("left {} in its queues for {}{}", fault_test::counted(left, "message"), time,
+  return fmt::format("left {} in its queues for {}{}", count_of(left, "message"), time,
                      state_.is_polling ? "" : ", and no longer polls");
 }
 

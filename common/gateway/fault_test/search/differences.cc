@@ -5,7 +5,7 @@
 
 #include <algorithm>
 
-#include "common/gateway/fault_test/search/report.h"
+#include "common/base/plural.h"
 #include "common/gateway/fault_test/search/text_forms.h"
 
 namespace strata::fault_test {
@@ -15,7 +15,7 @@ namespace {
 std::string full_label(const Item& item) {
   if (!shares_names(item.kind)) return label_of(item);
   return fmt::format("{} ({})", label_of(item),
-                     item.text.empty() ? counted(item.bytes, "byte") : excerpt(item.text));
+                     item.text.empty() ? count_of(item.bytes, "byte") : excerpt(item.text));
 }
 
 std::string unexpected_text(const Change& change) {

@@ -4,9 +4,9 @@
 #include <algorithm>
 
 #include "common/base/parse.h"
+#include "common/base/plural.h"
 #include "common/base/strings.h"
 #include "common/gateway/fault_test/search/differences.h"
-#include "common/gateway/fault_test/search/report.h"
 #include "common/gateway/fault_test/search/text_forms.h"
 
 namespace strata::fault_test {
@@ -56,7 +56,7 @@ Pairing pair_parts(const GoodItems& good, const std::vector<Forms>& run, const G
 
 std::string lines_text(const std::vector<std::string_view>& lines) {
   return excerpt(lines.front()) +
-         (lines.size() > 1 ? " and " + counted(lines.size() - 1, "more line") : "");
+         (lines.size() > 1 ? " and " + count_of(lines.size() - 1, "more line") : "");
 }
 
 // In any order, since threads print as they finish.
@@ -182,7 +182,7 @@ void add_content_differences(const GoodItems& good, const Change& run, const Lee
 std::string content_contrast(const Item& item, const Item& good) {
   if (item.text.empty() || good.text.empty()) {
     if (item.bytes == good.bytes) return "other content of the same size";
-    return fmt::format("{}, not {}", counted(item.bytes, "byte"), good.bytes);
+    return fmt::format("{}, not {}", count_of(item.bytes, "byte"), good.bytes);
   }
   const auto equal =
       static_cast<size_t>(std::ranges::mismatch(item.text, good.text).in1 - item.text.begin());

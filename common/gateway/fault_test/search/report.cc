@@ -6,6 +6,7 @@
 #include <algorithm>
 
 #include "common/base/escape.h"
+#include "common/base/plural.h"
 #include "common/gateway/fault_test/search/service_search.h"
 #include "common/runtime/harness/output.h"
 
@@ -182,30 +183,30 @@ std::string limits_text(const Report& report) {
   }
   if (const size_t count = report.count(Outcome::kUnpreventable); count > 0) {
     out += fmt::format("Unpreventable: {} brought a deleted key back.\n",
-                       counted(count, "late write"));
+                       count_of(count, "late write"));
   }
   if (retryable > 0) {
     out += fmt::format("The {} gave up after {} that a retry would overcome; {} forbids that.\n",
-                       report.is_pytest ? "test" : "workload", counted(retryable, "fault"),
+                       report.is_pytest ? "test" : "workload", count_of(retryable, "fault"),
                        report.is_pytest ? "must_succeed=True" : "--must-succeed");
   }
   if (!not_reached.empty()) {
     out +=
         fmt::format("Not reached, because the request was missing or different in that run: {}\n",
-                    counted(not_reached.size(), "fault"));
+                    count_of(not_reached.size(), "fault"));
     for (size_t i = 0; i < std::min(not_reached.size(), kNamesShownMax); ++i) {
       out += fmt::format("  {}\n", not_reached[i]);
     }
     if (not_reached.size() > kNamesShownMax) out += "  ...\n";
   }
   for (const auto& [reason, count] : not_tried_by_reason(report)) {
-    out += fmt::format("Not tried: {}: {}\n", counted(count, "fault"), reason);
+    out += fmt::format("Not tried: {}: {}\n", count_of(count, "fault"), reason);
   }
   if (report.service_is_idle)
     out += "The service sent no request, so the workload got the faults.\n";
   if (report.unrecorded > 0) {
     out += fmt::format("Not tried: the last {} of {}\n", report.unrecorded,
-                       counted(report.requests, "request"));
+                       count_of(report.requests, "request"));
   }
   if (report.comparison) out += comparison_text(*report.comparison);
   if (report.only_status) {
@@ -222,10 +223,6 @@ size_t Report::count(Outcome outcome) const {
 
 size_t Report::tried() const {
   return faults.size() - count(Outcome::kNotTried) - count(Outcome::kNotReached);
-}
-
-std::string counted(uint64_t count, std::string_view noun) {
-  return fmt::format("{} {}{}", count, noun, count == 1 ? "" : "s");
 }
 
 std::string failure_text(const Report& report, const FaultOutcome& failed) {
@@ -248,8 +245,8 @@ std::string report_text(const Report& report) {
   if (example != report.faults.end()) out += failure_text(report, *example) + "\n";
   const size_t failures = report.count(Outcome::kFailed);
   out += failures == 0 ? "Passed: " : fmt::format("Failed: {} of ", failures);
-  return out + fmt::format("{} at {}.\n{}", counted(report.tried(), "fault"),
-                           counted(report.requests, "request"), limits_text(report));
+  return out + fmt::format("{} at {}.\n{}", count_of(report.tried(), "fault"),
+                           count_of(report.requests, "request"), limits_text(report));
 }
 
 std::string report_json(const Report& report) {

@@ -52,7 +52,5 @@ struct Report {
 [[nodiscard]] std::string report_junit(const Report& report, std::string_view error);
 // The paragraph about one failure, also an unpreventable one.
 [[nodiscard]] std::string failure_text(const Report& report, const FaultOutcome& failed);
-// "1 fault", "2 faults".
-[[nodiscard]] std::string counted(uint64_t count, std::string_view noun);
 
 }  // namespace strata::fault_test

@@ -8,6 +8,7 @@
 #include <utility>
 
 #include "common/base/parse.h"
+#include "common/base/plural.h"
 #include "common/base/strings.h"
 #include "common/runtime/harness/output.h"
 
@@ -154,7 +155,7 @@ Status Search::adopt_plan() {
       fmt::format("{} fits the {}{}",
                   plan.unmatched.empty() ? "no selected fault"
                                          : "no fault named '" + plan.unmatched.front() + "'",
-                  counted(report_.requests, "request"),
+                  count_of(report_.requests, "request"),
                   settings_.is_pytest ? "" : "; --list without --only and --skip shows all"));
 }
 
