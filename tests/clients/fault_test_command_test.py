@@ -44,6 +44,8 @@ class Outcomes(FaultTestCase):
         report = self.report(run="put a 1", check="true")
         self.assertTrue(report["passed"])
         self.assertIn("gave up after 7 faults", report["text"])
+        first = next(one["name"] for one in report["faults"] if one["outcome"] == "gave_up")
+        self.assertIn(f"forbids that.\n  {first}\n", report["text"])
         self.assertEqual(len(self.failed("--must-succeed", run="put a 1")), 7)
         self.assertEqual(self.failed("--must-succeed", run="retry put a 1"), [])
 

@@ -163,10 +163,18 @@ std::string caveats_text(const FaultOutcome& failed) {
   return out;
 }
 
+std::string first_names_text(const std::vector<std::string_view>& names) {
+  std::string out;
+  for (size_t i = 0; i < std::min(names.size(), kNamesShownMax); ++i) {
+    out += fmt::format("  {}\n", names[i]);
+  }
+  return names.size() > kNamesShownMax ? out + "  ...\n" : out;
+}
+
 // What a pass does not cover.
 std::string limits_text(const Report& report) {
   std::string out;
-  size_t retryable = 0;
+  std::vector<std::string_view> retryable;
   std::vector<std::string_view> not_reached;
   for (const FaultOutcome& one : report.faults) {
     if (one.outcome == Outcome::kNotReached) not_reached.emplace_back(one.fault.name);
@@ -178,26 +186,24 @@ std::string limits_text(const Report& report) {
     }
     if (one.outcome == Outcome::kGaveUp && !one.fault.trial.then &&
         traits_of(one.fault.kind).excuse != Excuse::kFull) {
-      ++retryable;
+      retryable.emplace_back(one.fault.name);
     }
   }
   if (const size_t count = report.count(Outcome::kUnpreventable); count > 0) {
     out += fmt::format("Unpreventable: {} brought a deleted key back.\n",
                        count_of(count, "late write"));
   }
-  if (retryable > 0) {
+  if (!retryable.empty()) {
     out += fmt::format("The {} gave up after {} that a retry would overcome; {} forbids that.\n",
-                       report.is_pytest ? "test" : "workload", count_of(retryable, "fault"),
+                       report.is_pytest ? "test" : "workload", count_of(retryable.size(), "fault"),
                        report.is_pytest ? "must_succeed=True" : "--must-succeed");
+    out += first_names_text(retryable);
   }
   if (!not_reached.empty()) {
     out +=
         fmt::format("Not reached, because the request was missing or different in that run: {}\n",
                     count_of(not_reached.size(), "fault"));
-    for (size_t i = 0; i < std::min(not_reached.size(), kNamesShownMax); ++i) {
-      out += fmt::format("  {}\n", not_reached[i]);
-    }
-    if (not_reached.size() > kNamesShownMax) out += "  ...\n";
+    out += first_names_text(not_reached);
   }
   for (const auto& [reason, count] : not_tried_by_reason(report)) {
     out += fmt::format("Not tried: {}: {}\n", count_of(count, "fault"), reason);
