@@ -4,25 +4,30 @@
 #include <fmt/format.h>
 #include <CLI/CLI.hpp>
 
+#include "common/base/strings.h"
+
 namespace strata::app {
 
 // The arguments stay unparsed: in a list, CLI11 would take a word such as [a,b] apart.
 void accept_command_words(CLI::App& command) {
-  command.add_option("COMMAND")->description("After --, the program and its arguments");
+  CLI::Option* const option = command.add_option("COMMAND");
+  option->description("After --, the program and its arguments");
+  // COMMAND is for the help, and for a word before the --. Without this check, older releases of
+  // CLI11 would also give it the first word after the --.
+  option->check([&command, option](const std::string& /*word*/) -> std::string {
+    return option->count() == 0 && is_one_of("--", command.remaining()) ? "it follows --" : "";
+  });
+  command.validate_positionals();
   command.prefix_command();
 }
 
 std::vector<std::string> command_words(const CLI::App& command, std::string_view example) {
   std::vector<std::string> words = command.remaining();
-  // Older releases of CLI11 give the first word after -- to COMMAND, newer ones leave it here.
-  const bool has_dashes = !words.empty() && words.front() == "--";
-  if (has_dashes) words.erase(words.begin());
-  const std::vector<std::string>& first = command.get_option("COMMAND")->results();
-  words.insert(words.begin(), first.begin(), first.end());
-  if (!words.empty() && !has_dashes) {
+  if (command.count("COMMAND") > 0 || (!words.empty() && words.front() != "--")) {
     throw CLI::ValidationError(fmt::format("write the command after --, as in: strata {} -- {}",
                                            command.get_name(), example));
   }
+  if (!words.empty()) words.erase(words.begin());
   return words;
 }
 
