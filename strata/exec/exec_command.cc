@@ -63,8 +63,7 @@ void add_exec_command(CLI::App& program, CommandAction& chosen) {
   command->footer(kExecFooter);
   const auto arguments = std::make_shared<ServeArguments>();
   command->add_flag("--isolate", arguments->isolated, kIsolateHelp);
-  add_serve_options(*command, arguments);
-  command->remove_option(command->get_option("--ready-fd"));
+  add_temporary_server_options(*command, arguments);
   accept_command_words(*command);
   command->callback([&chosen, arguments, command] {
     const std::vector<std::string> words = command_words(*command, "npm test");

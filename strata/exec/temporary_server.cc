@@ -5,11 +5,13 @@
 #include <fmt/format.h>
 #include <sys/wait.h>
 
+#include <CLI/CLI.hpp>
 #include <array>
 #include <cerrno>
 #include <csignal>
 #include <cstdlib>
 #include <cstring>
+#include <map>
 #include <thread>
 
 #include "common/base/codec/json.h"
@@ -64,18 +66,24 @@ Status write_outgoing_keys(const std::string& folder, const std::string& path) {
   return io::write_file_atomic(files, path, as_bytes(text));
 }
 
+// By the options' keys.
+std::map<std::string, std::string> temporary_defaults(const std::string& folder) {
+  // Below a folder of ours, commands outside do not take this server for theirs.
+  std::map<std::string, std::string> defaults{{"data", folder},
+                                              {"log_level", "error"},
+                                              {"gcs_clients", "local"},
+                                              {"azure_clients", "local"}};
+  for (const ListenerSpec& listener : kListeners) {
+    if (listener.usual_port != 0) defaults.emplace(listener.name, "127.0.0.1:0");
+  }
+  return defaults;
+}
+
 void add_temporary_defaults(ServeArguments& arguments, const std::string& folder) {
   arguments.values.at(find_option_by_key("temporary").value()) = {"on"};
   arguments.quiet = true;
   arguments.silent = true;
-  // Below a folder of ours, commands outside do not take this server for theirs.
-  arguments.defaults.insert({{"data", folder},
-                             {"log_level", "error"},
-                             {"gcs_clients", "local"},
-                             {"azure_clients", "local"}});
-  for (const ListenerSpec& listener : kListeners) {
-    if (listener.usual_port != 0) arguments.defaults.emplace(listener.name, "127.0.0.1:0");
-  }
+  arguments.defaults.merge(temporary_defaults(folder));
 }
 
 // Also fills closed standard streams until the next exec, so that no pipe gets their numbers.
@@ -110,6 +118,21 @@ void report_server_end(int status) {
 }
 
 }  // namespace
+
+void add_temporary_server_options(CLI::App& command,
+                                  const std::shared_ptr<ServeArguments>& arguments) {
+  add_serve_options(command, arguments);
+  command.remove_option(command.get_option("--ready-fd"));
+  std::map<std::string, std::string> shown = temporary_defaults("a new folder in TMPDIR");
+  shown.emplace("temporary", "always on");
+  for (const auto& [key, value] : shown) {
+    const OptionSpec& spec = option_table()[find_option_by_key(key).value()];
+    CLI::Option* const option = command.get_option(fmt::format("--{}", spec.name));
+    const std::string_view help = option->get_description();
+    option->description(
+        fmt::format("{} (default: {})", help.substr(0, help.rfind(" (default: ")), value));
+  }
+}
 
 TemporaryServer::~TemporaryServer() {
   stop();

@@ -15,6 +15,10 @@
 
 namespace strata::app {
 
+// As add_serve_options(), with the defaults of a TemporaryServer in the help.
+void add_temporary_server_options(CLI::App& command,
+                                  const std::shared_ptr<ServeArguments>& arguments);
+
 // The server has a session of its own, so a terminal's signals do not reach it. Its log and all
 // failures go to standard error.
 class TemporaryServer {

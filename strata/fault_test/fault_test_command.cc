@@ -10,6 +10,7 @@
 #include "strata/base/value_checks.h"
 #include "strata/exec/command_words.h"
 #include "strata/exec/own_network.h"
+#include "strata/exec/temporary_server.h"
 #include "strata/fault_test/fault_test.h"
 
 namespace strata::app {
@@ -88,8 +89,7 @@ void add_fault_test_options(CLI::App& command, FaultTestArguments& into) {
 
 void add_job_server_options(CLI::App& command, const std::shared_ptr<ServeArguments>& server) {
   const std::vector<CLI::Option*> own = command.get_options();
-  add_serve_options(command, server);
-  command.remove_option(command.get_option("--ready-fd"));
+  add_temporary_server_options(command, server);
   for (CLI::Option* option : command.get_options()) {
     const std::string name = option->get_name();
     if (is_one_of(option, own) || name == "--help-all") continue;

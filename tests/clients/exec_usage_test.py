@@ -15,6 +15,12 @@ class Usage(LauncherCase):
         (self.home / "status").symlink_to("/bin/echo")
         self.assertEqual(self.output("strata", "exec", "--", "status", "--", "exec"), "-- exec\n")
 
+    def test_the_help_has_the_defaults_that_apply(self):
+        for command in ("exec", "fault-test"):
+            text = " ".join(self.output("strata", command, "--help-all").split())
+            self.assertNotRegex(text, r"default: (\./strata-data|127\.0\.0\.1:[1-9]|info)")
+            self.assertIn("(default: 127.0.0.1:0)", text)
+
 
 if __name__ == "__main__":
     unittest.main(verbosity=2)
