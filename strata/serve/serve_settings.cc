@@ -81,6 +81,19 @@ Status check_no_lasting_server(const std::string& inherited) {
                            inherited));
 }
 
+// It is not refused, since the variable is how commands will find this server.
+void warn_about_inherited_folder(ServeOptions& options) {
+  io::PosixFileSystem files;
+  if (!has_client_environment() || !is_inherited_folder(options.data) ||
+      !TemporaryFolder::is_or_was(options.data) || has_running_server(files, options.data)) {
+    return;
+  }
+  options.warnings.push_back(
+      {"STRATA_DATA", fmt::format("{} was a temporary server's folder, and may be removed with the "
+                                  "data that you store now: unset STRATA_DATA, or give --data",
+                                  options.data)});
+}
+
 // The files and folders that options name must outlast the next clean-up of temporary folders.
 Status keep_named_paths(const OptionValues& values) {
   for (const OptionSpec& option : option_table()) {
@@ -129,8 +142,8 @@ Result<ServeOptions> gather_options(const ServeArguments& arguments, const Minio
   TRY_ASSIGN(OptionValues values, gather_values(arguments, minio));
   TRY_ASSIGN(ServeOptions options, values.resolve());
   TRY(keep_named_paths(values));
+  const size_t data = find_option_by_key("data").value();
   if (options.temporary) {
-    const size_t data = find_option_by_key("data").value();
     const bool inherited = arguments.values.at(data).empty() && is_inherited_folder(options.data);
     if (inherited) TRY(check_no_lasting_server(options.data));
     const bool named = !inherited && !values.given("data").empty();
@@ -138,6 +151,7 @@ Result<ServeOptions> gather_options(const ServeArguments& arguments, const Minio
     values.set(data, Layer::kCommandLine, {temporary->path()});
     TRY_ASSIGN(options, values.resolve());  // other paths derive from it
   } else {
+    if (arguments.values.at(data).empty()) warn_about_inherited_folder(options);
     TRY(keep_data_folder(options.data));
   }
   options.emulator = arguments.emulator;

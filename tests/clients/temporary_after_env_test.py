@@ -46,5 +46,21 @@ class AfterEnv(Started):
         self.assertIn("starts empty", self.strata("serve", "--temporary", *PORTS, "--data=lasting", status=2))
 
 
+class AfterTemporaryEnv(Started):
+    def test_a_lasting_server_warns_that_it_uses_the_temporary_path(self):
+        temporary, status = self.start()
+        self.variables.update(json.loads(self.strata("env", "--json")))
+        self.stop(temporary)
+        for options, warns in (([], True), (["--data=lasting"], False)):
+            server = self.enterContext(subprocess.Popen(
+                [PROGRAM, "serve", "--ready-fd=1", *options, *PORTS], cwd=self.here, env=self.variables, text=True,
+                stdout=subprocess.PIPE, stderr=subprocess.PIPE))
+            self.addCleanup(server.terminate)
+            self.assertTrue(server.stdout.readline())
+            server.terminate()
+            log = "".join(server.communicate(timeout=60))
+            self.assertEqual(f"{status['data']} was a temporary server's folder" in log, warns)
+
+
 if __name__ == "__main__":
     unittest.main(verbosity=2)
