@@ -28,7 +28,10 @@ constexpr auto kServersNames = std::to_array<std::string_view>({
     "image-tasks.json", "init.done", "init.sock", "instances.json*", "keys", "keys.lock",
     "nbd.sock", "reset.begun", "self-signed.crt", "self-signed.key", "server.id", "server.lock",
     "server.pid", "snapshot-gc", "snapshot-uploads", "testing", "ublk.json", "vhost-user.json",
-    "state-volumes", "states", "volumes", "volumes.known", "workers"});
+    "state-volumes", "states", "volumes", "volumes.known", "workers",
+    // Clients keep their settings and logins in these after `strata env`.
+    "aws-config", "aws-credentials", "azd-config", "azure-config", "boto-config", "gcloud-config",
+    "s3cmd-config"});
 // clang-format on
 
 // The pattern that matches a path inside the folder and no other; empty for one outside.

@@ -54,6 +54,14 @@ class GitIgnore(unittest.TestCase):
         (self.data / "main.py").touch()
         self.assertEqual(self.git("ls-files", "--others", "--exclude-standard", "data"), "data/main.py\n")
 
+    def test_the_logins_that_clients_store_after_strata_env(self):
+        self.data.mkdir()
+        (self.data / "main.py").touch()
+        self.added_after_use()
+        for name in ("aws-credentials", "gcloud-config", "azure-config"):
+            (self.data / name).touch()
+        self.assertEqual(self.git("ls-files", "--others", "--exclude-standard", "data"), "data/main.py\n")
+
     def test_the_file_of_the_user_stays_and_the_log_warns(self):
         self.data.mkdir()
         (self.data / ".gitignore").write_text("*.o\n")
