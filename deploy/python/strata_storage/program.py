@@ -2,6 +2,7 @@
 
 import os
 import pathlib
+import shutil
 import signal
 import sys
 
@@ -9,8 +10,11 @@ PROGRAM = pathlib.Path(__file__).resolve().parent / "bundle/bin/strata"
 
 
 def server_program() -> str:
-    """In a checkout the package brings no program, and STRATA_BINARY names one."""
-    return str(PROGRAM) if PROGRAM.exists() else os.environ.get("STRATA_BINARY", str(PROGRAM))
+    """In a checkout the package brings no program. Then STRATA_BINARY names one, or else the PATH has it."""
+    program = str(PROGRAM) if PROGRAM.exists() else os.environ.get("STRATA_BINARY") or shutil.which("strata")
+    if not program:
+        raise FileNotFoundError("this package brings no program: put `strata` on the PATH, or name it in STRATA_BINARY")
+    return program
 
 
 def main() -> None:
