@@ -23,7 +23,8 @@ constexpr std::string_view kAwslocal = R"(#!/bin/sh
 exec aws --endpoint-url "${AWS_ENDPOINT_URL:?}" "$@"
 )";
 
-// Without the variables that would lead a client to another server or account.
+// Without the variables that would lead AWS's clients to another server or account. Unlike the
+// command of `strata exec`, a script keeps the other logins: it may fetch its data from a cloud.
 ScriptEnvironment inherited_environment() {
   ScriptEnvironment all;
   for (char** entry = environ; *entry != nullptr; ++entry) {

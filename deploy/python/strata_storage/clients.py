@@ -15,7 +15,8 @@ from strata_storage.refusals import GOOGLE_NO_BACKGROUND_REQUESTS
 from strata_storage.server import Server
 
 PROJECT = "test"
-# With these a client would use another endpoint.
+# With these a client would use another endpoint. Unlike `strata exec`, this leaves variables such as S3_ENDPOINT_URL,
+# which a suite may set for its own code before a fixture runs.
 DISTRACTING = ("AWS_ENDPOINT_URL_", "AWS_USE_FIPS_ENDPOINT", "AWS_USE_DUALSTACK_ENDPOINT",
                "AWS_IGNORE_CONFIGURED_ENDPOINT_URLS")
 
