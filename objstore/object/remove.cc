@@ -253,6 +253,11 @@ async::Task<Result<Removal>> ObjectStore::Impl::remove_locked(const Buckets::Loc
   // Each bucket has lifecycle rules of its own, so their markers are not replicated.
   if (request.cause != lifecycle_cause()) mark_new_version(locked.info, request.key, marker);
   CO_TRY(co_await make_current(locked.info, request.key, current, marker, mutation));
+  // A tree stays frozen until it has all its markers. Deleting a row that is never there admits the
+  // commit to a full drive.
+  if (is_frozen(locked.info, KeyRange{request.key})) {
+    mutation.deletes.push_back(rows::version(request.bucket, request.key, marker.stamp));
+  }
   if (request.discards_blocks) {
     CO_TRY(co_await discard_blocks(store, request.bucket, request.key, mutation));
   }
