@@ -35,6 +35,8 @@ class RowRecords final : public records::RecordStore {
 
  private:
   static constexpr size_t kLockStripes = 64;
+  // Growth that needs no space: a change that frees some, such as a queue's purge, notes itself.
+  static constexpr size_t kFreeGrowthBytes = 64;
 
   async::Task<Status> try_update(const std::string& name, const Edit& edit) override {
     // The lock excludes this process's tasks, and Mutation::seen its peers.
@@ -47,7 +49,7 @@ class RowRecords final : public records::RecordStore {
     Mutation mutation;
     mutation.placement = placement_of(name);
     if (value) {
-      if (layout_.needs_space && (!row || value->size() > row->value.size())) {
+      if (layout_.needs_space && (!row || value->size() > row->value.size() + kFreeGrowthBytes)) {
         CO_TRY(co_await store_.create_blob(mutation.placement, value->size()));
       }
       mutation.puts.push_back({key_of(name), std::move(*value)});

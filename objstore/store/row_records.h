@@ -11,8 +11,8 @@ struct RowLayout {
   bool key_ends_in_nul = false;
   std::string placement;
   bool placement_per_record = false;  // the record's name is appended to `placement`
-  // Refuses to grow a record while the store takes no new data, which protects the space that is
-  // reserved for deletes.
+  // Refuses to grow a record by more than a few bytes while the store takes no new data, which
+  // protects the space that is reserved for deletes.
   bool needs_space = false;
 };
 

@@ -131,10 +131,12 @@ Reply list_dead_letter_source_queues(const Call& call) {
   return list_urls(call, "queueUrls", call.resource.arn);
 }
 
-// The deletion is noted first: the note has no effect while the queue exists.
+// The deletion is noted first: the note has no effect while the queue exists. A disk that has room
+// for deletes only goes without it.
 Reply delete_queue(const Call& call) {
   if (call.deps.rules.waits_after_deletion) {
-    CO_TRY(co_await call.deps.deletions.add(call.resource.arn));
+    const Status noted = co_await call.deps.deletions.add(call.resource.arn);
+    if (!noted.ok() && noted.error().code != Code::kNoSpace) co_return noted.error();
   }
   CO_TRY(co_await delete_resource(call));
   co_return Json();
