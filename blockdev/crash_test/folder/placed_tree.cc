@@ -185,7 +185,7 @@ Status PlacedTree::unlock(InodeId inode, const Spot& spot) {
   if (S_ISLNK(info.st_mode) || (info.st_mode & needed) == needed) return {};
   unsettle(inode);
   return check_call_on(spot.name, "changing the mode of",
-                       fchmodat(spot.folder.get(), spot.name.c_str(), needed, 0));
+                       change_mode_at(spot.folder.get(), spot.name, needed));
 }
 
 Result<UniqueFd> PlacedTree::open_inode(InodeId inode, const Spot& spot, int flags) {
@@ -336,7 +336,7 @@ Status PlacedTree::set_attributes(InodeId inode, const Spot& spot, const Inode& 
   }
   if (S_ISLNK(info.st_mode) || ((info.st_mode ^ wanted.mode) & ALLPERMS) == 0) return {};
   return check_call_on(spot.name, "changing the mode of",
-                       fchmodat(spot.folder.get(), name, wanted.mode & ALLPERMS, 0));
+                       change_mode_at(spot.folder.get(), spot.name, wanted.mode & ALLPERMS));
 }
 
 // The deepest come first, because reaching an inode unlocks the folders above it.

@@ -47,7 +47,7 @@ Status remove_at_depth(int parent, const std::string& name, const RescueEntry& r
   if (depth > kFolderDepthMax) {
     return Error(Code::kTooLarge, fmt::format("folders are over {} levels deep", kFolderDepthMax));
   }
-  (void)fchmodat(parent, name.c_str(), S_IRWXU, 0);
+  (void)change_mode_at(parent, name, S_IRWXU);
   const UniqueFd folder(
       openat(parent, name.c_str(), O_PATH | O_DIRECTORY | O_NOFOLLOW | O_CLOEXEC));
   if (!folder.valid()) return outcome(errno);
@@ -72,6 +72,12 @@ Result<std::vector<std::string>> names_in_open_folder(int folder) {
     if (name != "." && name != "..") names.emplace_back(name);
   }
   return names;
+}
+
+// Before glibc 2.32, fchmodat refuses AT_SYMLINK_NOFOLLOW.
+int change_mode_at(int folder, const std::string& name, mode_t mode) {
+  const UniqueFd held(openat(folder, name.c_str(), O_PATH | O_NOFOLLOW | O_CLOEXEC));
+  return held.valid() ? chmod(fmt::format("/proc/self/fd/{}", held.get()).c_str(), mode) : -1;
 }
 
 Status remove_entry_tree(int parent, const std::string& name, const RescueEntry& rescue) {
