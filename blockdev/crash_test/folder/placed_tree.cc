@@ -3,6 +3,7 @@
 
 #include <fcntl.h>
 #include <fmt/format.h>
+#include <sys/sysmacros.h>
 #include <sys/xattr.h>
 #include <unistd.h>
 
@@ -86,7 +87,7 @@ bool PlacedTree::adopt(InodeId inode, int folder, const std::string& name) {
   const bool is_plain =
       (info.stx_attributes_mask & kStatxMountRoot) != 0 && info.stx_attributes == 0;
   if (!fits || !is_plain || may_have_xattrs(folder, name)) return false;
-  note_inode(inode, info.stx_ino);
+  note_inode(inode, makedev(info.stx_dev_major, info.stx_dev_minor), info.stx_ino);
   if (S_ISREG(kind)) {
     content_of(inode).size = info.stx_size;
     forget_bytes(content_of(inode), 0, info.stx_size);
@@ -171,7 +172,7 @@ Result<struct stat> PlacedTree::verify(InodeId inode, const Spot& spot) const {
   TRY(check_call_on(spot.name, "finding",
                     fstatat(spot.folder.get(), spot.name.c_str(), &info, AT_SYMLINK_NOFOLLOW)));
   const Placed& placed = placed_.at(inode);
-  if (info.st_ino != placed.number ||
+  if (info.st_dev != placed.device || info.st_ino != placed.number ||
       (info.st_mode & S_IFMT) != (log_.inodes[inode].mode & S_IFMT) ||
       (!S_ISDIR(info.st_mode) && info.st_nlink > std::max<size_t>(1, placed.names.size()))) {
     return Error(Code::kConflict, escape_text(spot.name) + " was changed by another process");
@@ -207,11 +208,12 @@ Status PlacedTree::create(InodeId inode, const Spot& spot) {
   TRY(check_call_on(spot.name, "making", make()));
   struct stat info{};
   TRY(check_call_on(spot.name, "finding", fstatat(folder, name, &info, AT_SYMLINK_NOFOLLOW)));
-  note_inode(inode, info.st_ino);
+  note_inode(inode, info.st_dev, info.st_ino);
   return {};
 }
 
-void PlacedTree::note_inode(InodeId inode, ino_t number) {
+void PlacedTree::note_inode(InodeId inode, dev_t device, ino_t number) {
+  placed_[inode].device = device;
   placed_[inode].number = number;
   by_number_[number] = inode;
   unsettle(inode);

@@ -69,6 +69,7 @@ class PlacedTree {
  private:
   using Stamp = std::array<uint64_t, 7>;  // fields of statx
   struct Placed {
+    dev_t device = 0;  // a file that is mounted over it may have the same number
     ino_t number = 0;
     std::set<Dentry> names;  // none: it is the root, or in the attic
     FileContent content;
@@ -91,7 +92,7 @@ class PlacedTree {
   [[nodiscard]] Result<UniqueFd> open_inode(InodeId inode, const Spot& spot, int flags);
   [[nodiscard]] Status create(InodeId inode, const Spot& spot);
   [[nodiscard]] bool adopt(InodeId inode, int folder, const std::string& name);
-  void note_inode(InodeId inode, ino_t number);
+  void note_inode(InodeId inode, dev_t device, ino_t number);
   void note_name(const Dentry& entry, InodeId inode);
   [[nodiscard]] Status set_attributes(InodeId inode, const Spot& spot, const Inode& wanted);
   // Drops the name and those below it from the record, and adds the inodes that have none left.
