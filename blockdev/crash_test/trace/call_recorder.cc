@@ -304,7 +304,7 @@ class CallRecorder final : public CallObserver {
   UnseenList unseen_;
   ContentLog content_{writer_};
   TreeLog tree_{folder_, writer_, content_, unseen_};
-  MappedFiles mapped_{folder_, writer_, content_, unseen_};
+  MappedFiles mapped_{folder_, writer_, content_, unseen_, !plan_.runs_syncs};
   int searches_ = 0;
   bool met_unreadable_ = false;
 };

@@ -37,9 +37,13 @@ std::vector<FileRange> cached_parts(const HeldFile& file, FileRange range) {
   return parts;
 }
 
-// Pages that a process has mapped stay.
-void drop_from_page_cache(const HeldFile& file) {
-  (void)fdatasync(file.descriptor.get());
+// Pages that a process has mapped stay, and so would dirty ones.
+void drop_from_page_cache(const HeldFile& file, bool may_sync) {
+  // sync_file_range makes nothing durable, but it has no effect on overlayfs.
+  constexpr unsigned kWriteBack =
+      SYNC_FILE_RANGE_WAIT_BEFORE | SYNC_FILE_RANGE_WRITE | SYNC_FILE_RANGE_WAIT_AFTER;
+  (void)(may_sync ? fdatasync(file.descriptor.get())
+                  : sync_file_range(file.descriptor.get(), 0, 0, kWriteBack));
   (void)posix_fadvise(file.descriptor.get(), 0, 0, POSIX_FADV_DONTNEED);
 }
 
@@ -61,7 +65,7 @@ void MappedFiles::make_writable(InodeId inode) {
   // look.
   mapped.only_cached =
       static_cast<uint64_t>(mapped.file.current_info().st_blocks) * 512 > kLargeMappingBytes;
-  if (mapped.only_cached) drop_from_page_cache(mapped.file);
+  if (mapped.only_cached) drop_from_page_cache(mapped.file, may_sync_);
 }
 
 void MappedFiles::remove(InodeId inode) {

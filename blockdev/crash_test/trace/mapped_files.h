@@ -11,9 +11,10 @@ namespace strata::crash_test {
 
 class MappedFiles {
  public:
+  // may_sync: false if the folder's disk is recorded too, where a sync would hide a missing one.
   MappedFiles(const WatchedFolder& folder, CallWriter& writer, ContentLog& content,
-              UnseenList& unseen)
-      : folder_(folder), writer_(writer), content_(content), unseen_(unseen) {}
+              UnseenList& unseen, bool may_sync)
+      : folder_(folder), writer_(writer), content_(content), unseen_(unseen), may_sync_(may_sync) {}
 
   // A file counts as mapped from here until it loses its last name.
   void add(InodeId inode, const HeldFile& file);
@@ -44,6 +45,7 @@ class MappedFiles {
   CallWriter& writer_;
   ContentLog& content_;
   UnseenList& unseen_;
+  const bool may_sync_;
   std::map<InodeId, Mapped> files_;
   std::map<ino_t, InodeId> by_number_;
   size_t writable_ = 0;
