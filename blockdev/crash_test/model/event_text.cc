@@ -48,7 +48,7 @@ InodePaths::InodePaths(const CallLog& log, uint64_t point)
 std::string InodePaths::of(InodeId inode) const {
   std::string out;
   for (; inode != kRootInode && out.size() < kShownPathBytesMax; inode = entries_[inode].folder) {
-    if (entries_[inode].folder == kNoInode) return "(a file without a name)";
+    if (inode == kNoInode || entries_[inode].folder == kNoInode) return "(a file without a name)";
     out.insert(0, "/" + name_of(entries_[inode]));
   }
   return out.empty() ? "." : out.substr(1);
