@@ -283,8 +283,10 @@ int run_crash_test(const CrashArguments& arguments, const harness::Output& outpu
     return 1;
   }
   const RunContext run{arguments, *settings, *folder, output};
+  harness::adopt_orphans();
   const Result<int> status = harness::run_in_worker([&run] { return CrashTest(run).run(); });
   if (status.ok()) return *status;
+  harness::end_descendants();  // they would keep the loop device in use
   folder->remove();
   output.error(status.error().message);
   return 1;

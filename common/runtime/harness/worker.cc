@@ -81,6 +81,11 @@ Result<int> run_in_worker(const std::function<int()>& work) {
                fmt::format("the worker process was killed by signal {}", WTERMSIG(status)));
 }
 
+void adopt_orphans() {
+  prctl(PR_SET_CHILD_SUBREAPER, 1);
+  for (const pid_t child : children_of(getpid())) set_spared(child, true);
+}
+
 Status check_interrupt() {
   if (stop_requested) return Error(Code::kClosed, "interrupted");
   return {};

@@ -15,6 +15,9 @@ namespace strata::harness {
 // Runs `work` in a child process and returns its exit status. SIGINT, SIGTERM, SIGHUP and SIGQUIT,
 // and the death of this process, make check_interrupt() fail there.
 [[nodiscard]] Result<int> run_in_worker(const std::function<int()>& work);
+// Before run_in_worker(): if the worker is killed, end_descendants() in this process reaches what
+// it has left. The children that this process has now are spared.
+void adopt_orphans();
 // In a worker: starts another, and does not wait for it.
 [[nodiscard]] Result<pid_t> start_worker(const std::function<int()>& work);
 // kClosed once the worker is asked to end.
