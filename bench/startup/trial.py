@@ -11,6 +11,7 @@ import subprocess
 import tempfile
 import time
 
+from bench.common import pidfd
 from bench.common.processes import BenchError, Child, cpu_us, memory_bytes
 from bench.object.nginx import free_port
 from bench.object.presign import Presigner
@@ -101,7 +102,7 @@ def time_command_ms(command: list[str], variables: dict[str, str]) -> float:
         began = time.perf_counter()
         with subprocess.Popen(command, env=variables, stdout=subprocess.DEVNULL) as process:
             # Popen's own wait with a timeout sleeps for milliseconds between its checks.
-            with open(os.pidfd_open(process.pid), "rb", buffering=0) as ended:
+            with open(pidfd.of(process.pid), "rb", buffering=0) as ended:
                 if not select.select([ended], [], [], READY_SECONDS)[0]:
                     process.kill()
         spent.append(time.perf_counter() - began)

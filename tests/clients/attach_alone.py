@@ -12,6 +12,7 @@ import tempfile
 import unittest
 import uuid
 
+import pidfd
 from attached_volume import why_not
 from sanitizers import SANITIZER_OPTIONS
 from strata_server import BINARY
@@ -102,9 +103,9 @@ class WithoutServer(unittest.TestCase):
         self.kill(self.server_id(data))
 
     def kill(self, process_id):
-        process = os.pidfd_open(process_id)
+        process = pidfd.of(process_id)
         self.addCleanup(os.close, process)
-        signal.pidfd_send_signal(process, signal.SIGKILL)
+        pidfd.send_signal(process, signal.SIGKILL)
         self.assertTrue(select.select([process], [], [], 30)[0])
 
     def start_server(self):

@@ -10,6 +10,7 @@ import subprocess
 import threading
 import unittest
 
+import pidfd
 from attached_volume import BINARY, AttachedVolumes
 from strata_server import wait_for
 
@@ -151,19 +152,17 @@ class Attach(AttachedVolumes):
                 if wanted in (words := line.read_bytes()) and b"\0volume\0" in words:
                     found.append(int(line.parent.name))
         self.assertEqual(len(found), 1)
-        if not hasattr(os, "pidfd_open"):
-            self.skipTest("this Python has no pidfd_open")
-        process = os.pidfd_open(found[0])
+        process = pidfd.of(found[0])
         self.addCleanup(os.close, process)
 
         def resume():
             with contextlib.suppress(ProcessLookupError):
-                signal.pidfd_send_signal(process, signal.SIGCONT)
+                pidfd.send_signal(process, signal.SIGCONT)
 
         # A command that waits for the device cannot be killed at its timeout.
         rescue = threading.Timer(40, resume)
         rescue.start()
-        signal.pidfd_send_signal(process, signal.SIGSTOP)
+        pidfd.send_signal(process, signal.SIGSTOP)
         try:
             yield found[0]
             self.assertTrue(rescue.is_alive(), "a command waited for the stopped process")

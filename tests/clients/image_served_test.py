@@ -5,6 +5,7 @@ import random
 import signal
 import unittest
 
+import pidfd
 from served_images import KINDS, MIB, Disk, ServedImages, nbd
 
 WRITE_ZEROES, NO_HOLE, READS_AS_ZEROES = 6, 2, 2
@@ -49,7 +50,7 @@ class Requests(ServedImages):
         with self.client("disk") as disk:
             disk.write(b"flushed", 0, nbd.FUA)
             disk.write(b"at risk", MIB)
-            signal.pidfd_send_signal(self.qemus()[0], signal.SIGSTOP)
+            pidfd.send_signal(self.qemus()[0], signal.SIGSTOP)
             for i in range(8):
                 disk.start_write(bytes(MIB), (2 + i) * MIB)
             self.connect("disk").close()  # the server does not wait for QEMU

@@ -16,6 +16,7 @@ import sys
 import threading
 import unittest
 
+import pidfd
 from attached_volume import AttachedVolumes, why_not
 from strata_server import wait_for
 
@@ -110,7 +111,7 @@ class Postgres:
         left = self.processes()
         for process in left:
             try:
-                signal.pidfd_send_signal(os.pidfd_open(process), signal.SIGKILL)
+                pidfd.send_signal(pidfd.of(process), signal.SIGKILL)
             except OSError:
                 pass
         return not left

@@ -15,6 +15,7 @@ import unittest
 from collections.abc import Iterator
 from typing import Any
 
+import pidfd
 from strata_server import StrataServer, wait_for
 
 sys.path.append(str(pathlib.Path(__file__).resolve().parents[2]))
@@ -117,7 +118,7 @@ class ServedImages(unittest.TestCase):
 
     def qemus(self) -> list[int]:
         """The server's QEMUs, as descriptors that become readable when they have ended."""
-        found = [os.pidfd_open(pid) for pid in qemus_of(self.server.process.pid)]
+        found = [pidfd.of(pid) for pid in qemus_of(self.server.process.pid)]
         for one in found:
             self.addCleanup(os.close, one)
         return found
@@ -129,5 +130,5 @@ class ServedImages(unittest.TestCase):
     def kill_qemus(self) -> None:
         processes = self.qemus()
         for one in processes:
-            signal.pidfd_send_signal(one, signal.SIGKILL)
+            pidfd.send_signal(one, signal.SIGKILL)
         self.await_end(processes)

@@ -16,7 +16,7 @@ import unittest
 ROOT = pathlib.Path(__file__).resolve().parents[3]
 sys.path.insert(0, str(ROOT))
 
-from bench.common import command, processes, report, setting, stats  # noqa: E402
+from bench.common import command, pidfd, processes, report, setting, stats  # noqa: E402
 from bench.common.processes import BenchError  # noqa: E402
 from bench.common.row import Row  # noqa: E402
 from bench.common.stats import Sample  # noqa: E402
@@ -214,7 +214,7 @@ class Bounds(unittest.TestCase):
 def ended(pid):
     """Whether the process is gone, or becomes so within some seconds."""
     try:
-        handle = os.pidfd_open(pid)
+        handle = pidfd.of(pid)
     except ProcessLookupError:
         return True
     try:
@@ -259,7 +259,6 @@ class Children(unittest.TestCase):
             with self.assertRaisesRegex(BenchError, "did not end within"):
                 processes.run_tool(["tail", "-f", "/dev/null"], folder + "/log", 0.1)
 
-    @unittest.skipUnless(hasattr(os, "pidfd_open"), "this Python has no pidfd_open")
     def test_an_interrupt_ends_the_server_and_removes_everything(self):
         with tempfile.TemporaryDirectory() as name:
             folder = pathlib.Path(name)
