@@ -2,6 +2,7 @@
 stage is left."""
 
 import os
+import secrets
 import shutil
 import subprocess
 import time
@@ -91,7 +92,7 @@ def _detach(stage, name):
 
 
 def bucket(stage, name="bucket", owner=None):
-    """The bucket mounted by s3fs or, without it, by rclone: its folder. owner: (uid, gid), if not ours."""
+    """A folder for our files on the bucket, mounted by s3fs or else by rclone. owner: (uid, gid), if not ours."""
     reason = why_not_bucket()
     if reason:
         raise BenchError(UNTRIED + reason)
@@ -126,15 +127,11 @@ def bucket(stage, name="bucket", owner=None):
         if not child.running() or time.monotonic() > deadline:
             raise BenchError(f"{tool} did not mount the bucket: {child.tail(400)}")
         time.sleep(0.05)
-    if stage.options.s3_endpoint:
-        stage.on_exit(_empty, folder)
+    if stage.options.s3_endpoint:  # the bucket may hold the user's objects, of any name
+        folder /= f"strata-compare-{secrets.token_hex(4)}"
+        folder.mkdir()
+        stage.on_exit(shutil.rmtree, folder, True)
     return folder
-
-
-def _empty(folder):
-    """Removes what was made through the mount from a bucket that is not ours."""
-    for made in list(folder.glob("w[0-9]*")) + list(folder.glob("pg")):
-        shutil.rmtree(made, ignore_errors=True)
 
 
 def remove_left_over(out, binary):
