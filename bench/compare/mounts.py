@@ -103,8 +103,8 @@ def bucket(stage, name="bucket", owner=None):
     environment = dict(stage.environment)
     if tool == "s3fs":
         password = stage.folder / "s3fs-password"
+        password.touch(0o600)
         password.write_text(f"{bucket_of.access_key}:{bucket_of.secret}\n")
-        password.chmod(0o600)
         command = ["s3fs", bucket_of.bucket, folder, "-f", "-o", f"passwd_file={password}", "-o",
                    f"url={bucket_of.url()}", "-o", "use_path_request_style", "-o",
                    f"endpoint={bucket_of.region}"]
