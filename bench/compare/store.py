@@ -4,13 +4,16 @@ A run that was interrupted goes on where it stopped: what has a record is not me
 made of nothing but this folder, so it can be made anew at any time.
 """
 
+import contextlib
 import dataclasses
+import itertools
 import json
 import os
 import shutil
 
-from bench.common.documents import parse_json, read_json
+from bench.common.documents import BadDocument, parse_json, read_json
 from bench.common.processes import BenchError
+from bench.common.setting import PREFIX
 from bench.compare import load_tools
 from bench.compare.model import MACHINE, Measurement
 
@@ -33,10 +36,21 @@ class Store:
         self.folder = folder
         self.raw = folder / "raw"
 
+    def _refuse_foreign_files(self):
+        """A run replaces these, so they must be those of an earlier run."""
+        path = self.folder / SETTINGS
+        with contextlib.suppress(FileNotFoundError, BadDocument):
+            if isinstance(found := read_json(path), dict) and found.keys() >= {"finished", "settings"}:
+                return
+        scratch = (one for one in self.folder.glob(PREFIX + "*") if one.name.removeprefix(PREFIX).isdigit())
+        for foreign in itertools.chain(self.folder.glob(SETTINGS), self.raw.glob("*"), scratch):
+            raise BenchError(f"{foreign} is not of a comparison, and a run would replace it; choose another --out")
+
     def begin(self, settings, fresh):
         """Takes the folder for a run of these settings; goes on with one that was interrupted. True
         when something of it is there."""
         path = self.folder / SETTINGS
+        self._refuse_foreign_files()
         # Without a measurement there is nothing that could be lost.
         kept = path.exists() and next(self.raw.glob("*/*" + RUN_SUFFIX), None)
         found = read_json(path) if kept else None
