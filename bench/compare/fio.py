@@ -11,6 +11,7 @@ import dataclasses
 import functools
 import os
 import pathlib
+import re
 import shutil
 import subprocess
 import sys
@@ -28,6 +29,7 @@ ROOT = pathlib.Path(__file__).resolve().parents[2]  # of a checkout, or what an 
 # That of conda-forge has no nbd engine: see load_tools.py.
 OWN_FIO = (ROOT / "build/fio/fio", ROOT.parent.parent / "lib/strata/fio", ROOT / "build/conda/bin/fio")
 NBD_JOB = "nbd_job.py"  # as a Job's program
+NOT_IN_A_PATH = re.compile(r"[;#\n]|\$(\{|pagesize|mb_memory|ncpus)")  # job files have no quoting
 GRACE_SECONDS = 60
 FILL_SECONDS = 300
 
@@ -172,6 +174,10 @@ def parse_job(job, durable, pieces):
 
 
 def _section(name, options, secrets):
+    for path in (str(options[key]) for key in ("filename", "directory") if key in options):
+        if found := NOT_IN_A_PATH.search(path):
+            raise BenchError(f"fio cannot be given {path}: it would take {found[0]!r} for a comment or a variable, and "
+                             "write to another file; choose another --out")
     # fio reads ${NAME} from its environment.
     return [f"[{name}]", *(f"{key}={value}" for key, value in options.items()),
             *(f"{key}=${{{key}}}" for key in secrets)]
