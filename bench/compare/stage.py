@@ -10,6 +10,7 @@ import pathlib
 import secrets
 import shutil
 import time
+import urllib.parse
 
 from bench.common.processes import BenchError, Child, storage_bytes
 from bench.compare import baseline, costs, fio, metrics, mounts
@@ -199,7 +200,7 @@ class Stage:
         return self._nbd(status["listeners"]["nbd_socket"])
 
     def _nbd(self, socket):
-        return Nbd(f"nbd+unix:///{NAME}?socket={socket}", self.for_nbd)
+        return Nbd(f"nbd+unix:///{NAME}?socket={urllib.parse.quote(os.fsencode(socket))}", self.for_nbd)
 
     def ours(self, side):
         """Whether a server of our own works when a side is used."""

@@ -102,6 +102,22 @@ struct Job {
   std::vector<double> percentiles;
 };
 
+inline std::string percent_decoded(const std::string& text) {
+  std::string plain;
+  for (size_t at = 0; at < text.size(); ++at) {
+    auto letter = static_cast<uint8_t>(text[at]);
+    if (letter == '%') {
+      const std::string digits = text.substr(at + 1, 2);
+      const char* end =
+          std::from_chars(digits.data(), digits.data() + digits.size(), letter, 16).ptr;
+      if (end - digits.data() != 2) fail("in uri, two hexadecimal digits must follow each %");
+      at += 2;
+    }
+    plain += static_cast<char>(letter);
+  }
+  return plain;
+}
+
 inline void take_address(JobFile& file, Job& job) {
   const std::string uri = file.take("uri"), scheme = "nbd+unix:///", query = "?socket=";
   const size_t at = uri.find(query);
@@ -109,7 +125,7 @@ inline void take_address(JobFile& file, Job& job) {
     fail("only uri=nbd+unix:///EXPORT?socket=PATH is implemented");
   }
   job.export_name = uri.substr(scheme.size(), at - scheme.size());
-  job.socket = uri.substr(at + query.size());
+  job.socket = percent_decoded(uri.substr(at + query.size()));
 }
 
 inline void take_pattern(JobFile& file, Job& job) {
