@@ -22,25 +22,25 @@ class BenchError(Exception):
     """An expected failure; the message says what to do."""
 
 
-def die_with_parent() -> None:
-    _libc.prctl(PR_SET_PDEATHSIG, signal.SIGKILL)
+def die_with_parent(number: int = signal.SIGKILL) -> None:
+    _libc.prctl(PR_SET_PDEATHSIG, number)
 
 
-def _set_apart():
+def _set_apart(death_signal):
     os.setpgid(0, 0)  # Popen's process_group needs Python 3.11
-    die_with_parent()
+    die_with_parent(death_signal)
 
 
 class Child:
     """A process of ours. Ctrl-C reaches only the bench, which stops its children in order; they
-    die with it when it is killed."""
+    get death_signal when it is killed."""
 
-    def __init__(self, arguments, log, environment=None):
+    def __init__(self, arguments, log, environment=None, death_signal=signal.SIGKILL):
         self.log = pathlib.Path(log)
         with open(self.log, "ab") as out:
             self.process = subprocess.Popen(
                 [str(a) for a in arguments], stdin=subprocess.DEVNULL, stdout=out, stderr=out,
-                env=environment, preexec_fn=_set_apart)
+                env=environment, preexec_fn=lambda: _set_apart(death_signal))
         self.pid = self.process.pid
 
     def __enter__(self):

@@ -13,6 +13,7 @@ import os
 import pathlib
 import re
 import shutil
+import signal
 import subprocess
 import sys
 
@@ -214,7 +215,8 @@ def write_job_file(path, name, job):
 
 def _run(command, log, seconds, environment):
     """The exit status; None if it did not end in time."""
-    with Child(command, log, environment) as child:
+    # fio's workers have sessions of their own. Only fio can end them, so it must not be killed with us.
+    with Child(command, log, environment, death_signal=signal.SIGTERM) as child:
         try:
             return child.process.wait(seconds)
         except subprocess.TimeoutExpired:

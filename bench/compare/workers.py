@@ -8,6 +8,8 @@ import signal
 import sys
 import time
 
+from bench.common.processes import die_with_parent
+
 
 def told(latencies, started, error):
     """What a worker puts into its queue at its end."""
@@ -15,11 +17,17 @@ def told(latencies, started, error):
             "cpu_seconds": time.process_time()}
 
 
+def _work_while_parent_lives(work, *arguments):
+    die_with_parent()  # multiprocessing ends its children only at an orderly exit
+    work(*arguments)
+
+
 def run(work, arguments, output, **more):
     """A process of `work` for each of the arguments, the queue being the last; OUTPUT gets what they told.
     The exit status: 1 if one of them failed."""
     results = multiprocessing.Queue()
-    workers = [multiprocessing.Process(target=work, daemon=True, args=(*own, results)) for own in arguments]
+    workers = [multiprocessing.Process(target=_work_while_parent_lives, daemon=True, args=(work, *own, results))
+               for own in arguments]
     for worker in workers:
         worker.start()
     signal.signal(signal.SIGTERM, lambda *_: sys.exit(1))  # an orderly exit ends the workers too
