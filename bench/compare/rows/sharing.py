@@ -42,7 +42,9 @@ def row(job):
         held_equal=("bytes of an operation", "share of reads", "durable when acknowledged"),
         limits=("A cluster filesystem or a file server over a volume can be shared; that is another system with "
                 "its own costs.",
-                "The volume's reads go to the disk here, while the objects' come from memory."),
+                "The volume's reads go to the disk here, while the objects' come from memory.",
+                "Some versions of fio, such as 3.33, also flush after the reads of a mix, which lowers the volume's "
+                "rate."),
         loads=(share.volume,),
         needs=(part.need,),
         workload=Workload("50 GB; 20 million reads and 2 million writes a month from several machines", 50, 20e6,
