@@ -10,6 +10,7 @@ from collections.abc import Sequence
 
 from bench.beside.fallen import Rows, fallen_rows
 from bench.block import rows_beside
+from bench.common.command import run_other_bench
 from bench.common.documents import parse_json
 from bench.object import rows_pairs
 
@@ -19,8 +20,8 @@ ROWS = {"object": rows_pairs.BESIDE_NAMES, "block": rows_beside.NAMES}
 
 def _measure(given: argparse.Namespace, other: str, bench: str, folder: str, names: Sequence[str]) -> Rows:
     out = ROOT / "build/bench-beside" / folder
-    subprocess.run([sys.executable, "-m", "bench." + bench, "--beside", other, "--out", out, "--rows", ",".join(names),
-                    "--runs", given.runs, "--seconds", given.seconds, "--patience", "2"], cwd=ROOT, check=True)
+    run_other_bench([sys.executable, "-m", "bench." + bench, "--beside", other, "--out", out, "--rows", ",".join(names),
+                     "--runs", given.runs, "--seconds", given.seconds, "--patience", "2"], cwd=ROOT).check_returncode()
     return parse_json((out / "report.json").read_text())["rows"]
 
 
@@ -49,4 +50,7 @@ def main() -> int:
 
 
 if __name__ == "__main__":
-    sys.exit(main())
+    try:
+        sys.exit(main())
+    except KeyboardInterrupt:
+        sys.exit(130)

@@ -5,6 +5,7 @@ import dataclasses
 import pathlib
 import shutil
 import signal
+import subprocess
 import sys
 import time
 
@@ -93,6 +94,17 @@ def catch_interrupts():
         signal.signal(number, _interrupt)
 
 
+def run_other_bench(command, **options):
+    """As subprocess.run. Ctrl-C reaches that bench too, and it gets the time to remove what it has made."""
+    with subprocess.Popen(command, **options) as bench:
+        try:
+            output, _ = bench.communicate()
+        except KeyboardInterrupt:
+            bench.communicate()
+            raise
+    return subprocess.CompletedProcess(command, bench.returncode, output)
+
+
 def _run_rows(bench, options, setting):
     """(rows, exit status). A row that fails is told and left out, the others still run; what was measured before
     an interruption stays."""
@@ -140,6 +152,8 @@ def run(bench, arguments):
     except BenchError as error:
         print(f"bench: {error}", file=sys.stderr)
         return 1
+    except KeyboardInterrupt:
+        return 130
     finally:
         shutil.rmtree(folder, ignore_errors=True)
     if rows:

@@ -128,3 +128,5 @@ if __name__ == "__main__":
         sys.exit(main())
     except BenchError as error:
         sys.exit(f"bench crash: {error}")
+    except KeyboardInterrupt:
+        sys.exit(130)

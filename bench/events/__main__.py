@@ -137,3 +137,5 @@ if __name__ == "__main__":
         sys.exit(main())
     except BenchError as error:
         sys.exit(f"bench events: {error}")
+    except KeyboardInterrupt:
+        sys.exit(130)

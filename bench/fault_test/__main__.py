@@ -95,3 +95,5 @@ if __name__ == "__main__":
         main()
     except BenchError as error:
         sys.exit(f"bench fault-test: {error}")
+    except KeyboardInterrupt:
+        sys.exit(130)

@@ -11,6 +11,7 @@ import tempfile
 from collections.abc import Callable
 
 from bench.common import documents, machine
+from bench.common.command import run_other_bench
 from bench.common.processes import BenchError
 from bench.pages import page, readme, tables
 
@@ -51,8 +52,8 @@ def measure(name: str) -> None:
     benchmark, path = BENCHMARKS[name], report_path(name)
     path.parent.mkdir(parents=True, exist_ok=True)
     path.unlink(missing_ok=True)
-    run = subprocess.run([sys.executable, "-m", f"bench.{name}", *benchmark.arguments.split()],
-                         stdout=subprocess.PIPE, text=True, check=False)
+    run = run_other_bench([sys.executable, "-m", f"bench.{name}", *benchmark.arguments.split()],
+                          stdout=subprocess.PIPE, text=True)
     if run.returncode != 0:
         sys.exit(f"{run.stdout}bench pages: the benchmark '{name}' failed, so its page stays as it is")
     if not benchmark.writes_report:
@@ -96,4 +97,7 @@ def main() -> None:
 
 
 if __name__ == "__main__":
-    main()
+    try:
+        main()
+    except KeyboardInterrupt:
+        sys.exit(130)

@@ -1,7 +1,6 @@
 """`./dev bench peers`: the jobs, the order, the table."""
 
 import argparse
-import contextlib
 import dataclasses
 import functools
 import json
@@ -173,13 +172,14 @@ def main(arguments):
     raw = options.out / "raw"
     raw.mkdir(parents=True, exist_ok=True)
     report = {"schema": SCHEMA, "settings": vars(options), "halves": {}}
-    folder = make_scratch(options.out.absolute())
+    folder, status = make_scratch(options.out.absolute()), 0
     try:
         ground = Ground(folder, fio.find(options.fio), options.seconds)
         report["machine"] = machine.describe(folder, {"fio": [ground.fio, "--version"], **version_commands(options)})
-        with contextlib.suppress(KeyboardInterrupt):
-            for half in HALVES if options.half == "both" else (options.half,):
-                report["halves"][half] = measure(half, options, ground, raw)
+        for half in HALVES if options.half == "both" else (options.half,):
+            report["halves"][half] = measure(half, options, ground, raw)
+    except KeyboardInterrupt:
+        status = 130  # a half that was finished is still reported
     except BenchError as error:
         print(f"bench: {error}", file=sys.stderr)
         return 1
@@ -188,7 +188,7 @@ def main(arguments):
     (options.out / "report.json").write_text(json.dumps(report, indent=1, default=str) + "\n")
     (options.out / "report.md").write_text(markdown(report))
     print(markdown(report))
-    return 0
+    return status
 
 
 if __name__ == "__main__":

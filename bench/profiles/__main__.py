@@ -130,3 +130,5 @@ if __name__ == "__main__":
         sys.exit(main())
     except BenchError as error:
         sys.exit(f"bench profiles: {error}")
+    except KeyboardInterrupt:
+        sys.exit(130)

@@ -57,3 +57,5 @@ if __name__ == "__main__":
         main()
     except BenchError as error:
         sys.exit(f"bench startup: {error}")
+    except KeyboardInterrupt:
+        sys.exit(130)

@@ -138,3 +138,5 @@ if __name__ == "__main__":
         main()
     except BenchError as error:
         sys.exit(f"bench state: {error}")
+    except KeyboardInterrupt:
+        sys.exit(130)

@@ -8,7 +8,7 @@ foreach(part advice comparison jobs peers verdict)
 endforeach()
 set_tests_properties(bench.object bench.block bench.advice bench.comparison bench.jobs bench.peers bench.verdict
   PROPERTIES LABELS unit TIMEOUT 300)
-foreach(part presentation rates options own_job own_fio documents pages disturbance)
+foreach(part presentation rates options own_job own_fio documents pages disturbance interrupt)
   add_test(NAME bench.${part} COMMAND ${STRATA_PYTHON} ${run_unittest} ${CMAKE_CURRENT_SOURCE_DIR}/${part}_test.py)
   set_tests_properties(bench.${part} PROPERTIES LABELS unit TIMEOUT 300)
 endforeach()

@@ -1,0 +1,34 @@
+"""Ctrl-C on a bench that runs another: the inner one cleans up to its end, and there is no traceback."""
+
+import os
+import pathlib
+import subprocess
+import sys
+import tempfile
+import unittest
+
+ROOT = pathlib.Path(__file__).resolve().parents[3]
+# It stands for the inner bench's Python. Its last words are more than a pipe holds.
+INNER = """#!/bin/bash
+trap 'head -c 1000000 /dev/zero && touch cleaned; exit 130' INT
+head -c 1000000 /dev/zero
+kill -INT 0
+"""
+OUTER = """import runpy, signal, sys
+signal.signal(signal.SIGINT, signal.default_int_handler)
+sys.executable, sys.argv[1:] = "./inner", ["peers"]
+runpy.run_module("bench.pages", run_name="__main__")"""
+
+
+class Interrupt(unittest.TestCase):
+    def test_pages_waits_for_its_bench(self):
+        folder = pathlib.Path(self.enterContext(tempfile.TemporaryDirectory()))
+        (folder / "inner").write_text(INNER)
+        (folder / "inner").chmod(0o755)
+        run = subprocess.run([sys.executable, "-Bc", OUTER], cwd=folder, env=os.environ | {"PYTHONPATH": str(ROOT)},
+                             capture_output=True, text=True, start_new_session=True, timeout=60)
+        self.assertEqual((run.returncode, run.stderr, (folder / "cleaned").exists()), (130, "", True))
+
+
+if __name__ == "__main__":
+    unittest.main()
