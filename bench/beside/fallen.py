@@ -19,6 +19,6 @@ def _suspects(rows: Rows) -> dict[str, str]:
 
 def fallen_rows(rows: Rows, measure_again: Callable[[Sequence[str]], Rows]) -> list[str]:
     """A line for each row that falls, and falls again when it is measured anew. Of two equally fast programs, one loses
-    five pairs in a row once in 32 times: among twenty rows, that happens in every second check."""
+    five pairs in a row once in 32 times. So among twenty rows, up to every second check has a suspect by chance."""
     suspects = _suspects(rows)
     return list(_suspects(measure_again(list(suspects))).values()) if suspects else []
