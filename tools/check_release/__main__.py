@@ -18,6 +18,14 @@ PARTS = pathlib.Path("tools/check_release/parts.toml")
 INTERRUPTED = 130
 
 
+def say(text: str) -> None:
+    """The results are kept in a file, so the check goes on when its terminal or the reader of its pipe is gone."""
+    try:
+        print(text, flush=True)
+    except OSError:
+        os.dup2(os.open(os.devnull, os.O_WRONLY), sys.stdout.fileno())  # Python flushes once more at its exit
+
+
 def options(parts: dict[str, Part]) -> argparse.Namespace:
     width = max(map(len, parts))
     listing = "\n".join(f"  {part.name:{width}} {part.lane or '-':7} {part.minutes:3g}  {part.command}"
@@ -45,7 +53,7 @@ def options(parts: dict[str, Part]) -> argparse.Namespace:
 def run_parts(parts: list[Part], results: Results, given: argparse.Namespace) -> None:
     def ended(part: Part, result: Result) -> None:
         results.record(part, result)
-        print(f"{part.name}: {result.state}", flush=True)
+        say(f"{part.name}: {result.state}")
 
     def is_due(part: Part) -> bool:
         has_time = (time.monotonic() - began) / 60 + part.minutes <= given.minutes
@@ -63,13 +71,13 @@ def run_parts(parts: list[Part], results: Results, given: argparse.Namespace) ->
             waiting.remove(part)
             commit = git("rev-parse", "HEAD")
             if commit is None or part.changed_since(commit):
-                print(f"{part.name}: not begun: a result belongs to a commit, so commit your changes first", flush=True)
+                say(f"{part.name}: not begun: a result belongs to a commit, so commit your changes first")
                 continue
             log = FOLDER / f"{part.name}.log"
-            print(f"{part.name}: about {part.minutes:g} min; the output goes to {log}", flush=True)
+            say(f"{part.name}: about {part.minutes:g} min; the output goes to {log}")
             runner.start(part, commit, log)
         runner.wait_for_all()
-    print(f"This run took {duration(time.monotonic() - began)}")
+    say(f"This run took {duration(time.monotonic() - began)}")
 
 
 def interrupt_once() -> None:
@@ -104,9 +112,9 @@ def main() -> int:
             # Git inherits the mask. If an interrupt ended it, the table would show a passed part as outdated.
             signal.pthread_sigmask(signal.SIG_BLOCK, INTERRUPTS)
     except KeyboardInterrupt:
-        print("Interrupted. The same command goes on with the parts that have no result.")
+        say("Interrupted. The same command goes on with the parts that have no result.")
         status = INTERRUPTED
-    print(results.table(parts.values()))
+    say(results.table(parts.values()))
     return status or int(any(results.state(part) != PASSED for part in chosen))
 
 
