@@ -3,6 +3,7 @@
 import json
 import os
 import pathlib
+import platform
 import re
 import subprocess
 import tempfile
@@ -48,10 +49,11 @@ class Archive(unittest.TestCase):
             for folder in ("tmp", "proc", "lib64", "lib"):
                 os.mkdir(f"{root}/{folder}")
             # The C library's own parts, and the loader.
-            library = "/lib/x86_64-linux-gnu"
+            library = f"/lib/{platform.machine()}-linux-gnu"
+            loader = run("patchelf", "--print-interpreter", f"{root}/{name}/bin/strata").strip()
             parts = ("libc.so.6", "libm.so.6", "libpthread.so.0", "libdl.so.2", "librt.so.1", "libresolv.so.2")
             os.makedirs(root + library)
-            for path in [f"{library}/{part}" for part in parts] + ["/lib64/ld-linux-x86-64.so.2"]:
+            for path in [f"{library}/{part}" for part in parts] + [loader]:
                 run("cp", "-L", path, root + path)
             program = [f"/{name}/bin/strata"]
             version = run(*inside(root, *program, "version"), env={})
