@@ -17,7 +17,7 @@ from .node_name import NodeName
 from .rpc import start
 from .staging import Staging
 
-VERSION = "0.2.0"
+VERSION = "0.3.0"
 STOP_SECONDS = 60
 
 
