@@ -1,6 +1,8 @@
 """What stays of a blob when it is copied onto itself, sealed or undeleted, and which signatures reach it."""
 
+import base64
 import datetime
+import hashlib
 import unittest
 import uuid
 
@@ -63,6 +65,45 @@ class Copies(Blobs):
         blob.clear_page(0, 512)
         blob.start_copy_from_url(f"{blob.url}?snapshot={snapshot}")
         self.assertEqual(blob.download_blob().readall(), PAGE)
+
+
+class RefusedCopies(Blobs):
+    """Append and page blobs are copied into a destination that exists already."""
+
+    def check_refused(self, container, **options):
+        for kind in "AppendBlob", "PageBlob":
+            with self.subTest(kind=kind, options=list(options)):
+                source = self.container.upload_blob(uuid.uuid4().hex, PAGE, kind)
+                copy = container.get_blob_client("copy-" + source.blob_name)
+                with self.assertRaises(HttpResponseError) as refused:
+                    copy.start_copy_from_url(source.url, **options)
+                self.assertFalse(copy.exists())
+                self.assertEqual(refused.exception.error_code, "FeatureNotSupported")
+
+    def test_a_lock_leaves_no_blob_of_zeroes(self):
+        name = "c" + uuid.uuid4().hex
+        self.s3.create_bucket(Bucket=name, ObjectLockEnabledForBucket=True)
+        container = self.azure().get_container_client(name)
+        container.get_blob_client("unlocked").start_copy_from_url(self.blob("PageBlob").url)
+        self.check_refused(container, legal_hold=True)
+        self.check_refused(container, immutability_policy=library.ImmutabilityPolicy(
+            expiry_time=in_hours(1), policy_mode="Locked"))
+        self.s3.put_object_lock_configuration(Bucket=name, ObjectLockConfiguration={
+            "ObjectLockEnabled": "Enabled", "Rule": {"DefaultRetention": {"Mode": "COMPLIANCE", "Days": 1}}})
+        self.check_refused(container)
+
+    def test_neither_does_retention_by_google(self):
+        for setting in {"retentionPolicy": {"retentionPeriod": "3600"}}, {"defaultEventBasedHold": True}:
+            name = "c" + uuid.uuid4().hex
+            made = call("POST", f"http://{self.listeners['gcs']}/storage/v1/b?project=p", {"name": name, **setting})
+            self.assertEqual(made[0], 200)
+            self.check_refused(self.azure().get_container_client(name))
+
+    def test_neither_does_a_customer_key(self):
+        key = b"k" * 32
+        self.check_refused(self.container, headers={
+            "x-ms-encryption-key": base64.b64encode(key).decode(), "x-ms-encryption-algorithm": "AES256",
+            "x-ms-encryption-key-sha256": base64.b64encode(hashlib.sha256(key).digest()).decode()})
 
 
 class DataLake(Blobs):

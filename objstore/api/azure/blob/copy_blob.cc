@@ -14,6 +14,8 @@
 #include "objstore/api/azure/call/operations.h"
 #include "objstore/api/azure/call/rehydration.h"
 #include "objstore/api/azure/request/errors.h"
+#include "objstore/object/object_lock.h"
+#include "objstore/object/records/retention_policy.h"
 #include "objstore/object/records/version_id.h"
 #include "objstore/object/records/versioning.h"
 
@@ -97,6 +99,24 @@ async::Task<Result<object::ObjectInfo>> copy_in_blocks(const Call& call, const S
   co_return std::move(done);
 }
 
+// A new blob that is locked, or has a customer-provided key, takes no bytes after its creation.
+Status check_can_be_filled(const Call& call, const object::CreateSparseRequest& create) {
+  if (create.encryption && create.encryption->customer) {
+    return not_supported("A customer-provided key in the copy of an append or page blob");
+  }
+  object::ObjectRecord record;
+  record.extras = create.extras;
+  record.modified = call.now();
+  TRY(object::apply_lock(call.bucket, record.modified, record.extras));
+  TRY_ASSIGN(const object::RetentionPolicy policy,
+             object::retention_policy_of(*call.bucket.settings));
+  if (policy.holds_new ||
+      !object::check_removable(call.bucket, record, record.modified, false).ok()) {
+    return not_supported("A hold or retention for the copy of an append or page blob");
+  }
+  return {};
+}
+
 // Copies only the written ranges. As on Azure, the destination exists from the start.
 async::Task<Result<object::ObjectInfo>> copy_sparse(const Call& call, const Source& source,
                                                     const NewBlob& blob) {
@@ -106,6 +126,7 @@ async::Task<Result<object::ObjectInfo>> copy_sparse(const Call& call, const Sour
   auto create = write_request<object::CreateSparseRequest>(call, blob);
   create.size_bytes = source.info.size_bytes;
   CO_TRY_ASSIGN(create.encryption, encryption_of_new(call));
+  if (!written.runs.empty()) CO_TRY(check_can_be_filled(call, create));
   CO_TRY_ASSIGN(object::ObjectInfo info,
                 co_await call.service.composed.create_sparse(std::move(create)));
   for (const object::Extent& run : written.runs) {
