@@ -5,6 +5,7 @@ import datetime
 import hashlib
 import unittest
 import uuid
+from concurrent.futures import ThreadPoolExecutor
 
 from azure.core.exceptions import HttpResponseError
 from azure.storage import blob as library
@@ -107,6 +108,18 @@ class RefusedCopies(Blobs):
 
 
 class DataLake(Blobs):
+    def test_a_flush_loses_no_acknowledged_tags(self):
+        blob = self.container.upload_blob("file", b"")
+        url = f"{blob.url}?{self.container_sas('at', expiry=in_hours(1))}"
+        with ThreadPoolExecutor(2) as pool:
+            for size in range(40):
+                self.assertEqual(call("PATCH", f"{url}&action=append&position={size}", b"x")[0], 202)
+                tags = f"<Tags><TagSet><Tag><Key>size</Key><Value>{size}</Value></Tag></TagSet></Tags>".encode()
+                tagged = pool.submit(call, "PUT", f"{url}&comp=tags", tags)
+                flushed = pool.submit(call, "PATCH", f"{url}&action=flush&position={size + 1}", b"")
+                self.assertEqual((tagged.result()[0], flushed.result()[0]), (204, 200))
+                self.assertEqual(blob.get_blob_tags(), {"size": str(size)})
+
     def test_it_extends_no_sealed_blob_and_no_page_blob(self):
         sealed = self.blob("AppendBlob")
         sealed.seal_append_blob()

@@ -143,21 +143,26 @@ ResponseTask flush_until(const Call& call, BlobConditions conditions, uint64_t p
   }
   commit.append_to_current = true;
   commit.attributes = lists.object->attributes;
-  commit.extras = lists.object->extras;
   BlobState requested;
   CO_TRY(apply_path_content(call.headers(), commit.attributes, requested));
   StateEdit edit = [&](const object::ObjectInfo* before, BlobState& state) -> Status {
     TRY(check_takes_data(state));
     if (before->generation != lists.object->generation ||
-        before->metageneration != lists.object->metageneration) {
+        before->metageneration != lists.object->metageneration ||
+        before->attributes.storage_class != lists.object->attributes.storage_class) {
       return refuse(code::kInvalidFlush);
     }
     state.changed.reset();
     state.md5 = requested.md5;  // an earlier one was of the shorter file
     return {};
   };
-  commit.conditions =
+  const object::Conditions rules =
       conditions_of_change(std::move(conditions), call.now(), Change::kOfVersion, std::move(edit));
+  // Tags and holds change without a new metageneration, so they are read under the key's lock.
+  commit.conditions.decide = [&rules](const object::ObjectInfo* current, object::Extras& next) {
+    if (current != nullptr) next = current->extras;
+    return rules.decide(current, next);
+  };
   CO_TRY_ASSIGN(const object::ObjectInfo info,
                 co_await call.service.composed.commit_blocks(std::move(commit)));
   co_return changed_response(200, info);
