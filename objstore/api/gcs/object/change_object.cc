@@ -9,6 +9,7 @@
 #include "objstore/api/gcs/call/writing.h"
 #include "objstore/api/gcs/object/named_version.h"
 #include "objstore/api/gcs/request/errors.h"
+#include "objstore/object/object_lock.h"
 
 namespace strata::gcs {
 
@@ -62,6 +63,13 @@ ResponseTask patch_object(const Call& call) {
 
 ResponseTask update_object(const Call& call) {
   return change_object(call, UpdateMode::kWhole);
+}
+
+Status check_source_unlocked(const Call& call, const object::ObjectInfo& source) {
+  object::ObjectRecord record;
+  record.extras = source.extras;
+  record.modified = source.modified;
+  return object::check_removable(call.bucket, record, call.service.clock.wall_now(), false);
 }
 
 async::Task<Status> remove_object(const Call& call, const std::string& key,

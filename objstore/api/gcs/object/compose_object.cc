@@ -17,7 +17,6 @@
 #include "objstore/api/gcs/object/named_version.h"
 #include "objstore/api/gcs/object/uploading.h"
 #include "objstore/api/gcs/request/errors.h"
-#include "objstore/object/object_lock.h"
 #include "objstore/object/records/versioning.h"
 
 namespace strata::gcs {
@@ -60,13 +59,6 @@ Result<std::vector<ComposeSource>> parse_sources(const Json& document) {
 
 bool keeps_versions(const Call& call) {
   return object::versioning_of(call.bucket) != object::Versioning::kNever;
-}
-
-Status check_source_unlocked(const Call& call, const object::ObjectInfo& source) {
-  object::ObjectRecord record;
-  record.extras = source.extras;
-  record.modified = source.modified;
-  return object::check_removable(call.bucket, record, call.service.clock.wall_now(), false);
 }
 
 // The references outlive the task.

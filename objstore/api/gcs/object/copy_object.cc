@@ -16,6 +16,8 @@
 #include "objstore/api/gcs/object/uploading.h"
 #include "objstore/api/gcs/request/errors.h"
 #include "objstore/object/records/archive.h"
+#include "objstore/object/records/version_id.h"
+#include "objstore/object/records/versioning.h"
 #include "objstore/object/rename.h"
 
 namespace strata::gcs {
@@ -197,12 +199,19 @@ ResponseTask move_now(const Call& call) {
   const Call to = call.at(same, call.third_name);
   if (call.third_name == call.object_name) co_return invalid("An object moves to another name.");
   CO_TRY_ASSIGN(CopyPlan copying, co_await plan_copy(call, to));
+  // Undoing the copy would not bring back what it replaced. A delete that keeps the source as a
+  // noncurrent version is never refused for a lock.
+  if (copying.source.version_id == object::kNullVersion &&
+      object::versioning_of(call.bucket) != object::Versioning::kEnabled) {
+    CO_TRY(check_source_unlocked(call, copying.source));
+  }
   CO_TRY_ASSIGN(object::CopyRequest copy, co_await copy_request(call, to, copying));
   object::RemoveRequest remove;
   remove.cause = call.cause;
   remove.bucket = call.bucket_name;
   remove.key = call.object_name;
   remove.conditions.if_generation = copying.source.generation;
+  remove.conditions.if_metageneration = copying.source.metageneration;  // a patch, or an append
   remove.owner = call.service.owner_in_record(call.caller.account);
   CO_TRY_ASSIGN(
       const object::ObjectInfo info,

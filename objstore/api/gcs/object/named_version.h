@@ -25,6 +25,9 @@ struct CopyPlan {
 [[nodiscard]] async::Task<Result<object::ObjectInfo>> copy_at_once(const Call& from, const Call& to,
                                                                    CopyPlan& copying);
 
+// In change_object.cc: kPermissionDenied if a hold or retention forbids deleting the source.
+[[nodiscard]] Status check_source_unlocked(const Call& call, const object::ObjectInfo& source);
+
 // In change_object.cc: deletes that version of the key, or the current one if it is null.
 // kNotFound if there is none. All arguments outlive the task.
 [[nodiscard]] async::Task<Status> remove_object(const Call& call, const std::string& key,

@@ -1,0 +1,73 @@
+"""What a move by Google's API keeps, also if it is refused or its source changes meanwhile."""
+
+import unittest
+import uuid
+from concurrent.futures import ThreadPoolExecutor
+
+from emulated import Emulated
+from google.api_core.exceptions import Forbidden, NotFound, PreconditionFailed
+
+ROUNDS = 40
+
+
+class Moves(Emulated):
+    def setUp(self):
+        self.bucket = self.google().create_bucket("b" + uuid.uuid4().hex)
+
+    def put(self, name, **options):
+        blob = self.bucket.blob(name, **options)
+        blob.upload_from_string(name)
+        return blob
+
+    def contents(self):
+        return {blob.name: blob.download_as_text() for blob in self.bucket.list_blobs()}
+
+    def test_a_held_source_spares_the_destination(self):
+        source = self.put("from")
+        self.put("to")
+        source.temporary_hold = True
+        source.patch()
+        with self.assertRaises(Forbidden):
+            self.bucket.move_blob(source, "to")
+        self.assertEqual(self.contents(), {"from": "from", "to": "to"})
+
+    def test_a_retained_source_leaves_no_copy(self):
+        self.bucket.retention_period = 3600
+        self.bucket.patch()
+        with self.assertRaises(Forbidden):
+            self.bucket.move_blob(self.put("from"), "to")
+        self.assertEqual(self.contents(), {"from": "from"})
+
+    def test_a_retained_source_becomes_noncurrent_with_versioning(self):
+        self.bucket.retention_period = 3600
+        self.bucket.versioning_enabled = True
+        self.bucket.patch()
+        self.bucket.move_blob(self.put("from"), "to")
+        self.assertEqual(self.contents(), {"to": "from"})
+
+    def test_it_loses_no_acknowledged_patch(self):
+        other = self.google().bucket(self.bucket.name)
+
+        def patch(name):
+            blob = other.blob(name)
+            blob.metadata = {"patched": "yes"}
+            try:
+                blob.patch(retry=None)
+            except NotFound:
+                return False
+            return True
+
+        with ThreadPoolExecutor(1) as pool:
+            for number in range(ROUNDS):
+                source, name = self.put(f"from{number}"), f"to{number}"
+                patched = pool.submit(patch, source.name)
+                try:
+                    self.bucket.move_blob(source, name, retry=None)
+                except PreconditionFailed:
+                    name = source.name
+                if patched.result():
+                    self.assertEqual(self.bucket.get_blob(name).metadata, {"patched": "yes"}, number)
+
+
+if __name__ == "__main__":
+    unittest.main()
