@@ -45,6 +45,28 @@ class Moves(Emulated):
         self.bucket.move_blob(self.put("from"), "to")
         self.assertEqual(self.contents(), {"to": "from"})
 
+    def test_it_keeps_the_kms_key(self):
+        source = self.put("from", kms_key_name="projects/p/locations/l/keyRings/r/cryptoKeys/k")
+        self.bucket.move_blob(self.bucket.blob("from"), "to")
+        self.assertEqual(self.bucket.get_blob("to").kms_key_name, source.kms_key_name)
+        self.assertEqual(self.contents(), {"to": "from"})
+
+    def test_it_keeps_the_kms_key_that_s3_chose(self):
+        named = {"Bucket": self.bucket.name}
+        key = self.s3.put_object(**named, Key="from", Body=b"from", ServerSideEncryption="aws:kms")["SSEKMSKeyId"]
+        self.bucket.move_blob(self.bucket.blob("from"), "to")
+        self.assertEqual(self.s3.head_object(**named, Key="to").get("SSEKMSKeyId"), key)
+
+    def test_it_keeps_the_acl(self):
+        self.put("public").make_public()
+        self.bucket.move_blob(self.bucket.blob("public"), "still-public")
+        self.assertTrue(self.bucket.blob("still-public").acl.has_entity("allUsers"))
+        self.put("private")
+        self.bucket.default_object_acl.all().grant_read()
+        self.bucket.default_object_acl.save()
+        self.bucket.move_blob(self.bucket.blob("private"), "still-private")
+        self.assertFalse(self.bucket.blob("still-private").acl.has_entity("allUsers"))
+
     def test_it_loses_no_acknowledged_patch(self):
         other = self.google().bucket(self.bucket.name)
 

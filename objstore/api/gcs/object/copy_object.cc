@@ -54,6 +54,24 @@ Status describe_target(const Json& document, const object::ObjectInfo& source, N
   return {};
 }
 
+// A moved object keeps its KMS key and its ACL, unless the request names others. Only a caller who
+// may set an ACL takes one to another name.
+Status keep_protection(const Call& to, const Json& document, CopyPlan& copying) {
+  const object::Extras& source = copying.source.extras;
+  NewObject& target = copying.target;
+  if (target.kms_key.empty() && to.head.headers.find("x-goog-encryption-key") == nullptr) {
+    target.kms_key = kms_key_in(source);
+  }
+  const bool names_acl = !predefined_of_destination(to).empty() || document.contains("acl");
+  if (names_acl || !to.rules.access->acls_count()) return {};
+  TRY_ASSIGN(const access::Decision decision,
+             api::decide(requester_of(to), {to.rules, "s3:PutObjectAcl", to.object_name}, nullptr));
+  if (!decision.allowed) return {};
+  target.extras.acl = source.acl;
+  target.extras.owner = source.owner;
+  return {};
+}
+
 async::Task<Result<CopyPlan>> plan_copy(const Call& call, const Call& to) {
   CO_TRY_ASSIGN(const std::optional<uint64_t> generation,
                 generation_of(call.query, "sourceGeneration"));
@@ -76,6 +94,7 @@ async::Task<Result<CopyPlan>> plan_copy(const Call& call, const Call& to) {
     apply_default_class(to, document, copying.target.attributes, copying.target.extras);
   }
   CO_TRY(apply_new_acl(to, predefined, document, copying.target.extras));
+  if (call.operation.handler == move_object) CO_TRY(keep_protection(to, document, copying));
   CO_TRY_ASSIGN(copying.target.conditions, write_conditions(call));
   co_return std::move(copying);
 }
