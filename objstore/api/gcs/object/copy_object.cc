@@ -218,8 +218,8 @@ ResponseTask move_now(const Call& call) {
   const Call to = call.at(same, call.third_name);
   if (call.third_name == call.object_name) co_return invalid("An object moves to another name.");
   CO_TRY_ASSIGN(CopyPlan copying, co_await plan_copy(call, to));
-  // Undoing the copy would not bring back what it replaced. A delete that keeps the source as a
-  // noncurrent version is never refused for a lock.
+  // Undoing the copy would not bring back what it replaced. A locked source may still become a
+  // noncurrent version.
   if (copying.source.version_id == object::kNullVersion &&
       object::versioning_of(call.bucket) != object::Versioning::kEnabled) {
     CO_TRY(check_source_unlocked(call, copying.source));
