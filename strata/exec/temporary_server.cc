@@ -124,7 +124,9 @@ void add_temporary_server_options(CLI::App& command,
   add_serve_options(command, arguments);
   command.remove_option(command.get_option("--ready-fd"));
   std::map<std::string, std::string> shown = temporary_defaults("a new folder in TMPDIR");
-  shown.emplace("temporary", "always on");
+  shown.insert({{"temporary", "always on"},
+                {"drive", "one, in the temporary folder; no other is allowed"},
+                {"replicas", "1; no more are allowed"}});
   for (const auto& [key, value] : shown) {
     const OptionSpec& spec = option_table()[find_option_by_key(key).value()];
     CLI::Option* const option = command.get_option(fmt::format("--{}", spec.name));
