@@ -2,6 +2,7 @@
 #include <fmt/format.h>
 
 #include <CLI/CLI.hpp>
+#include <algorithm>
 #include <memory>
 
 #include "common/base/parse.h"
@@ -46,11 +47,18 @@ std::string state_text(const worker::WorkerStatus& one) {
 
 ExitCode print_workers(const WorkerArguments& arguments) {
   return call_and_print(arguments, routes::kListWorkers, {}, [](const routes::WorkerList& list) {
-    constexpr auto kRow = "{:<12} {:>12} {:>10}  {}\n";
-    std::string out = fmt::format(kRow, "WORKER", "RATE", "FINDINGS", "STATE");
+    size_t width = 24;  // of a name and its rate together
     for (const worker::WorkerStatus& one : list.workers) {
-      out += fmt::format(kRow, one.name, worker_rate_text(one), one.progress.findings,
-                         state_text(one));
+      width = std::max(width, one.name.size() + worker_rate_text(one).size());
+    }
+    const auto row = [width](std::string_view name, std::string_view rate, auto findings,
+                             std::string_view state) {
+      return fmt::format("{} {:>{}} {:>10}  {}\n", name, rate, width - name.size(), findings,
+                         state);
+    };
+    std::string out = row("WORKER", "RATE", "FINDINGS", "STATE");
+    for (const worker::WorkerStatus& one : list.workers) {
+      out += row(one.name, worker_rate_text(one), one.progress.findings, state_text(one));
       if (!one.progress.note.empty()) out += fmt::format("{:<12} {}\n", "", one.progress.note);
     }
     return out;
