@@ -104,7 +104,8 @@ class FolderCopyPlanner {
     if (path.empty()) return;
     // Also as it is spelled, since only such a path is led to the copy.
     const auto is_below = [&given](const std::string& top) {
-      return lies_in_tree(given, top) && lies_in_tree(given.lexically_normal(), top);
+      return lies_in_tree(given, top) && lies_in_tree(given.lexically_normal(), top) &&
+             !turns_back_outside(given, top);
     };
     if (!is_below(plan_.folder) && std::ranges::none_of(plan_.names, is_below))
       from_outside_.insert(path);
@@ -192,6 +193,18 @@ Result<FolderCopyPlan> plan_folder_copy(const std::vector<std::string>& command)
   const std::string folder = std::filesystem::current_path(failed);
   if (failed) return errno_error(failed.value(), "finding the current folder");
   return FolderCopyPlanner(folder, command).make();
+}
+
+bool turns_back_outside(const std::filesystem::path& path, const std::string& folder) {
+  std::filesystem::path at;
+  for (const std::filesystem::path& part : path) {
+    if (part == "..") {
+      at = at.lexically_normal();
+      if (!lies_in_tree(at, folder) && !lies_in_tree(folder, at)) return true;
+    }
+    at /= part;
+  }
+  return false;
 }
 
 }  // namespace strata::app

@@ -1,6 +1,7 @@
 // Chooses which parts of the current folder a job copies, and which it only links to.
 #pragma once
 
+#include <filesystem>
 #include <set>
 #include <string>
 #include <vector>
@@ -21,5 +22,9 @@ struct FolderCopyPlan {
 // What the command's arguments name is copied first, and then the rest, the smallest first.
 // kTooLarge if what they name does not fit: a fault might make the command destroy it.
 [[nodiscard]] Result<FolderCopyPlan> plan_folder_copy(const std::vector<std::string>& command);
+
+// Whether an absolute path has a ".." after an entry beside or above the folder. A copy only links
+// to such entries, so the path goes on among the real files.
+[[nodiscard]] bool turns_back_outside(const std::filesystem::path& path, const std::string& folder);
 
 }  // namespace strata::app

@@ -135,7 +135,8 @@ Result<bool> FolderCopy::copy_entry(const std::string& path, const FileStatus& s
     };
     if (!is_inside(real)) {
       links_out_.insert(path);
-    } else if (target.is_absolute() || !is_inside(named.lexically_normal())) {
+    } else if (target.is_absolute() || !is_inside(named.lexically_normal()) ||
+               turns_back_outside(named, plan_.folder)) {
       target = base_ + real;  // a link above the folder would lead back to the real one
     }
     std::filesystem::create_symlink(target, to, failed);

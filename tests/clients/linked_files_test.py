@@ -53,10 +53,21 @@ class LinkedFiles(LauncherCase):
         self.in_project("sh", "-c", f"touch latest/new && test -f out/new && {REQUEST}")
         self.assertEqual(list((self.home / "project/out").iterdir()), [])
 
+    def test_so_does_a_link_that_turns_back_in_another_folder(self):
+        (self.home / "project").mkdir()
+        (self.home / "project/latest").symlink_to("../tmp/../project/out")
+        self.in_project("sh", "-c", f"touch latest/new && test -f out/new && {REQUEST}")
+        self.assertEqual(list((self.home / "project/out").iterdir()), [])
+
     def test_a_path_that_is_not_led_to_the_copy_is_named(self):
-        for path in (f"{self.home}//project/out", f"{self.home}/tmp/../project/out"):
+        for path in (f"{self.home}//project/out", f"{self.home}/tmp/../project/out", "../tmp/../project/out"):
             with self.subTest(path):
                 self.assertIn(f"nor undone: {self.home}/project/out\n", self.in_project("sh", "-c", REQUEST, path))
+
+    def test_a_detour_that_ends_in_the_copy_is_not(self):
+        errors = self.in_project("sh", "-c", f'touch "$0/a" "$1/b" && {REQUEST}', "../project/out", "out/../out")
+        self.assertNotIn("nor undone", errors)
+        self.assertEqual(list((self.home / "project/out").iterdir()), [])
 
 
 if __name__ == "__main__":
