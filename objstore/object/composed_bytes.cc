@@ -122,7 +122,10 @@ struct ByteOps {
     if (std::binary_search(used.begin(), used.end(), joint.blob)) {
       mutation.adopts.push_back(std::move(joint.writer));
     }
-    record.etag = changed_etag(current->etag, taken.md5, record.segments.size());
+    // Two changes can start from one ETag: after a restored state, or a version that returned.
+    const std::string change = fmt::format("{} {} {} {}", static_cast<int>(request.kind),
+                                           request.first, request.size_bytes, taken.md5);
+    record.etag = changed_etag(current->etag, change, record.segments.size());
     record.checksums.clear();
     record.later_crc32c.clear();
     record.modified = impl.clock.wall_now();
