@@ -18,7 +18,8 @@ class Usage(LauncherCase):
     def test_the_help_has_the_defaults_that_apply(self):
         for command in ("exec", "fault-test"):
             text = " ".join(self.output("strata", command, "--help-all").split())
-            self.assertNotRegex(text, r"default: (\./strata-data|127\.0\.0\.1:[1-9]|info|DIR/drive1|the number of drives)")
+            self.assertNotRegex(
+                text, r"default: (\./strata-data|127\.0\.0\.1:[1-9]|info|DIR/drive1|the number of drives)")
             self.assertIn("(default: 127.0.0.1:0)", text)
 
 
