@@ -17,8 +17,11 @@ namespace strata::drive {
 
 namespace {
 
-// Half of the cache is for single records. In the other half the tables' indexes and filters go
-// before their blocks, up to this share of it. Values are in the page cache only.
+// One part in so many of the cache is for single records. More would crowd out the tables' indexes
+// and filters, which every other look-up needs.
+constexpr size_t kRecordsDivisor = 4;
+// In the rest these go before the tables' blocks, up to this share. Values are in the page cache
+// only.
 constexpr double kMetadataShare = 0.9;
 constexpr int kCacheShardBits = 4;
 
@@ -35,8 +38,9 @@ std::string_view table_name(Table table) noexcept {
 
 IndexCache::IndexCache(size_t bytes, size_t write_bytes)
     : impl_(std::make_unique<Impl>(
-          Impl{rocksdb::NewLRUCache(bytes / 2, kCacheShardBits, false, kMetadataShare),
-               std::make_shared<RecordCache>(bytes / 2), write_bytes})) {
+          Impl{rocksdb::NewLRUCache(bytes - bytes / kRecordsDivisor, kCacheShardBits, false,
+                                    kMetadataShare),
+               std::make_shared<RecordCache>(bytes / kRecordsDivisor), write_bytes})) {
   link_fast_crc32c();
 }
 IndexCache::~IndexCache() = default;
