@@ -79,6 +79,8 @@ TEST_F(ServerTest, requests_allocate_nothing_once_a_connection_is_warm) {
   for (const char* name : {"disk", "image"}) {
     NbdSession session(socket_path());
     ASSERT_TRUE(session.open(name, NbdSession::Form::kSimple));
+    // Meanwhile the server has to wait for the session's socket. Its first wait may allocate.
+    expect_alive();
     Load load(session);
     load.mark();
     load.run(20);
