@@ -25,6 +25,7 @@ from report import Result, jobs, tests_in  # noqa: E402
 LIST = HERE / "releases.toml"
 # What the old tests look for below build/, and today's scripts have built or fetched.
 SHARED = ("fio", "sdk", "coldsnap", "nginx", "aiobotocore", "moto")
+PACKAGE = "deploy/python/strata_storage"  # is under test like the program, so the old tests get today's
 DEBIANS_PYTHON = re.compile(r".*_old_boto3|csi|csi_.*")  # as in tests/clients/CMakeLists.txt
 # Before e9414eb8, these failed if another test took a freed loop device, or if the machine was busy.
 ONCE_FRAGILE = {"device_volumes", "nbd_tools", "scarce"}
@@ -45,6 +46,9 @@ def unpack(commit: str, folder: pathlib.Path) -> bool:
     if not archive:
         return False
     subprocess.run(["tar", "-x", "-C", folder], input=archive, check=True)
+    if (folder / PACKAGE).exists():
+        shutil.rmtree(folder / PACKAGE)
+        shutil.copytree(ROOT / PACKAGE, folder / PACKAGE)
     (folder / "build").mkdir()
     for name in SHARED:
         if (ROOT / "build" / name).exists():
