@@ -13,7 +13,7 @@ from bench.common import machine
 from bench.common.command import catch_interrupts, say
 from bench.common.processes import BenchError
 from bench.common.setting import FREE_RESERVE_BYTES, GIB, make_scratch
-from bench.scale import events, keys, report, snapshot
+from bench.scale import events, keys, report, snapshot, turns
 from bench.scale.trial import Setting, Step
 
 COUNT_MIN = 10
@@ -21,17 +21,17 @@ COUNT_MIN = 10
 
 @dataclasses.dataclass(frozen=True)
 class Job:
-    run: Callable[[Setting, int, list[Step]], None]
+    run: Callable[[Setting, int, list[Step]], turns.Turns | None]  # None: it takes no turns, and has ended
     count: int
-    disk_bytes_each: int  # at the peak
+    disk_bytes_each: int  # at the peak, with the smaller size's if both run in turns
 
     def count_at(self, fraction: float) -> int:
         return max(COUNT_MIN, round(self.count * fraction))
 
 
-JOBS = {"keys": Job(keys.run, 10_000_000, 3000),
+JOBS = {"keys": Job(keys.run, 10_000_000, 3300),
         "snapshot": Job(snapshot.run, 20 * GIB // snapshot.CHUNK_BYTES, snapshot.CHUNK_BYTES * 22 // 10),
-        "events": Job(events.run, 1_000_000, 10_000)}
+        "events": Job(events.run, 1_000_000, 11_000)}
 
 
 def parse() -> argparse.Namespace:
@@ -72,8 +72,9 @@ def measure(name: str, setting: Setting, options: argparse.Namespace, errors: li
     tenth: list[Step] = []
     full: list[Step] = []
     try:
-        job.run(setting, count // 10, tenth)
-        job.run(setting, count, full)
+        sizes = [job.run(dataclasses.replace(setting, folder=setting.folder / folder), operations, steps)
+                 for folder, operations, steps in (("a", count // 10, tenth), ("b", count, full))]
+        turns.run([size for size in sizes if size])
     except (BenchError, OSError) as error:
         errors.append(f"{name}: {error}")
         say(errors[-1])
@@ -100,7 +101,7 @@ def main() -> int:
     path.write_text(json.dumps({"schema": "strata-bench-scale-1", "machine": about, "options": vars(options),
                                 "ok": passed, "errors": errors, "rows": list(map(dataclasses.asdict, rows))},
                                indent=1, default=str) + "\n")
-    print(report.table(rows), "", *([report.drifts(rows)] if rows else []), *errors, sep="\n")
+    print(report.table(rows), "", *errors, sep="\n")
     print(f"{'Passed' if passed else 'FAILED'}. Limits: --memory {options.memory}; per operation {options.factor:g} x "
           f"the CPU and {options.factor * report.TIME_FACTOR:g} x the time of a tenth of the size. Report: {path}")
     return int(not passed)

@@ -11,6 +11,7 @@ from bench.object.aws_call import AwsCaller
 from bench.object.scratch_server import ACCESS_KEY, BUCKET
 from bench.scale import keys
 from bench.scale.trial import SAMPLE_SECONDS, Setting, Step, Trial, started
+from bench.scale.turns import Turns
 
 STALL_SECONDS_MAX = 120
 POST_BYTES_MAX = 64 << 10
@@ -89,8 +90,9 @@ def expect_waiting(trial: Trial, count: int) -> None:
         raise BenchError(f"{waiting:,} events wait, not {count:,}")
 
 
-def drain(trial: Trial, webhook: Webhook) -> None:
+def drain(trial: Trial, webhook: Webhook) -> Turns:
     """Until nothing waits. Fails if an event has not come by then."""
+    yield trial  # no post is to be in flight during the other size's start
     webhook.listen()
     trial.command("events", "retry")
     fewest, progressed = webhook.missing, time.monotonic()
@@ -101,19 +103,20 @@ def drain(trial: Trial, webhook: Webhook) -> None:
             raise BenchError(f"the backlog does not drain: {trial.status()['events']}")
         trial.done = len(webhook.arrived) - webhook.missing
         trial.tick()
+        yield trial
     if webhook.missing:
         raise BenchError(f"{webhook.missing:,} events never came, the first for "
                          + keys.KEY_FORMAT % webhook.arrived.index(0))
 
 
-def run(setting: Setting, count: int, steps: list[Step]) -> None:
+def run(setting: Setting, count: int, steps: list[Step]) -> Turns:
     with contextlib.closing(Webhook(count)) as webhook:
         with started(setting, f"{count:,} events", steps, "--webhook", f"scale={webhook.url}") as trial:
             subscribe(trial)
             with trial.step("PUT, webhook down", "event", count):
-                keys.load(trial, "put", count)
+                yield from keys.load(trial, "put", count)
                 expect_waiting(trial, count)
             # A start counts the events that wait, so its cost is per event.
             trial.restart(lambda: expect_waiting(trial, count), "event", count)
             with trial.step("drain", "event", count):
-                drain(trial, webhook)
+                yield from drain(trial, webhook)

@@ -9,14 +9,15 @@ from bench.object.client import Connection
 from bench.object.rows_stored import parse_page
 from bench.object.scratch_server import BUCKET
 from bench.scale.trial import Setting, Step, Trial, started
+from bench.scale.turns import Turns
 
 KEY_FORMAT = "key-%012d"  # as in tests/load/key_load.cc
-KEYS_PER_RUN = 100_000  # of key_load
+KEYS_PER_RUN = 10_000  # of key_load; the same at both sizes, since each run opens its connections anew
 # The distance from one request's key to the next, as a share of all keys. Irrational shares scatter evenly.
 STRIDES = {"put": (math.sqrt(5) - 1) / 2, "get": math.sqrt(2) - 1}
 
 
-def load(trial: Trial, method: str, count: int, end: int | None = None) -> None:
+def load(trial: Trial, method: str, count: int, end: int | None = None) -> Turns:
     """Puts or gets each of `count` keys once, or only the first `end` of that order."""
     stride = next(n for n in itertools.count(int(count * STRIDES[method])) if math.gcd(n, count) == 1)
     end = end or count
@@ -24,9 +25,10 @@ def load(trial: Trial, method: str, count: int, end: int | None = None) -> None:
         last = min(first + KEYS_PER_RUN, end)
         trial.run(trial.setting.key_load, method, trial.server.address[1], BUCKET, count, stride, first, last)
         trial.done = last
+        yield trial
 
 
-def list_all(trial: Trial, count: int) -> None:
+def list_all(trial: Trial, count: int) -> Turns:
     """Fails unless exactly these keys come, in order."""
     listed, query = 0, ""
     with Connection(trial.server.address) as connection:
@@ -38,6 +40,7 @@ def list_all(trial: Trial, count: int) -> None:
                 listed += 1
             trial.done = listed
             trial.tick()
+            yield trial
             if not token or not keys:
                 break
             query = "&continuation-token=" + urllib.parse.quote(token, safe="")
@@ -45,12 +48,12 @@ def list_all(trial: Trial, count: int) -> None:
         raise BenchError(f"LIST gave {listed:,} keys, not {count:,}")
 
 
-def run(setting: Setting, count: int, steps: list[Step]) -> None:
+def run(setting: Setting, count: int, steps: list[Step]) -> Turns:
     with started(setting, f"{count:,} keys", steps) as trial:
         with trial.step("PUT", "key", count):
-            load(trial, "put", count)
-        trial.restart(lambda: load(trial, "get", count, end=1))
+            yield from load(trial, "put", count)
+        trial.restart(lambda: list(load(trial, "get", count, end=1)))
         with trial.step("GET", "key", count):
-            load(trial, "get", count)
+            yield from load(trial, "get", count)
         with trial.step("LIST", "key", count):
-            list_all(trial, count)
+            yield from list_all(trial, count)

@@ -10,8 +10,6 @@ TIME_FACTOR = 1.5
 NOISE_SECONDS, START_NOISE_SECONDS = 0.5, 2.0
 # A start is a single short measurement, which cannot be held to the limit of a million requests.
 START_FACTOR_MIN = 2
-# The reference work shares the cores with the server, so a slower server could otherwise raise its own limit.
-DRIFT_MAX = 1.35
 HEAD = ("job", "step", "per", "operations", "time, µs", "ratio", "CPU, µs", "ratio", "peak, MiB", "ratio", "result")
 
 
@@ -24,22 +22,18 @@ class Row:
     cpu_ratio: float
     memory_ratio: float
     failures: list[str]
-    drift: float | None = None  # how many times slower the machine was at the full size; None: not measured
 
 
 def row_of(job: str, tenth: Step, full: Step, factor: float) -> Row:
     """factor: how many times the CPU time of an operation may grow."""
     more = full.operations / tenth.operations
-    # The two sizes run up to half an hour apart, in which a shared machine's speed may change by a third.
-    before, after = tenth.reference_seconds, full.reference_seconds
-    drift = min(max(after / before, 1 / DRIFT_MAX), DRIFT_MAX) if before and after else None
-    factor = max(factor, START_FACTOR_MIN) if full.name == START else factor * (drift or 1)
+    factor = max(factor, START_FACTOR_MIN) if full.name == START else factor
     noise = START_NOISE_SECONDS if full.name == START else NOISE_SECONDS
     failed = {"time grows": full.seconds > tenth.seconds * more * factor * TIME_FACTOR + noise,
               "CPU grows": full.cpu_seconds > tenth.cpu_seconds * more * factor + noise,
               "over --memory": any(step.peak_bytes > step.limit_bytes for step in (tenth, full))}
     return Row(job, tenth, full, full.seconds / tenth.seconds / more, full.cpu_seconds / tenth.cpu_seconds / more,
-               full.peak_bytes / tenth.peak_bytes, [name for name, happened in failed.items() if happened], drift)
+               full.peak_bytes / tenth.peak_bytes, [name for name, happened in failed.items() if happened])
 
 
 def _us(seconds: float) -> str:
@@ -53,12 +47,6 @@ def _cells(row: Row) -> tuple[str, ...]:
             " / ".join(_us(step.cpu_seconds / step.operations) for step in steps), f"{row.cpu_ratio:.2f}",
             " / ".join(f"{step.peak_bytes / MIB:.0f}" for step in steps), f"{row.memory_ratio:.2f}",
             ", ".join(row.failures) or "ok")
-
-
-def drifts(rows: list[Row]) -> str:
-    each = (f"{row.job}, {row.full.name}: {f'{row.drift:.2f}' if row.drift else 'not measured'}"
-            for row in rows if row.full.name != START)
-    return f"The limits are multiplied by how much slower the machine was at the full size: {'; '.join(each)}."
 
 
 def table(rows: list[Row]) -> str:

@@ -2,13 +2,15 @@
 
 import contextlib
 import dataclasses
+import os
 import pathlib
-import statistics
-import subprocess
+import select
+import signal
 import time
 from collections.abc import Callable, Iterator
 from typing import Any
 
+from bench.common import pidfd
 from bench.common.command import say
 from bench.common.processes import BenchError, Child, Meter, cpu_us, memory_bytes
 from bench.object.scratch_server import BUCKET, ScratchServer, control_status
@@ -18,7 +20,6 @@ PROGRESS_SECONDS = 15
 SAMPLE_SECONDS = 0.1
 PROGRAM_SECONDS_MAX = 3600
 START = "start after a kill"
-REFERENCE_RUNS_MIN = 10
 
 
 @dataclasses.dataclass(frozen=True)
@@ -34,20 +35,12 @@ class Step:
     name: str
     unit: str  # what one operation is
     operations: int
-    seconds: float = 0
+    seconds: float = 0  # without pauses
     cpu_seconds: float = 0  # the server's
     peak_bytes: int = 0  # resident memory without mapped files, which is what --memory limits
     limit_bytes: int = 0
     disk_bytes: int = 0  # of the data folder, after the step
     busy_share: float | None = None  # of all cores, used by others or taken by the hypervisor; unknown for a start
-    reference_seconds: float | None = None  # mean CPU time of reference_work(); unknown for a short step
-
-
-def reference_work() -> float:
-    """The CPU time of a fixed piece of work, under a millisecond. It shows how fast the machine is at this moment."""
-    began = time.thread_time()
-    sorted({f"key-{number * 7919 % 1009}": number for number in range(1000)})
-    return time.thread_time() - began
 
 
 class Trial:
@@ -55,11 +48,10 @@ class Trial:
         self.setting, self.title, self.server, self.steps = setting, title, server, steps
         self.data: pathlib.Path = server.folder / "data"
         self.limit_bytes: int = self.status()["memory"]["limit_bytes"]
-        self.done = 0  # operations of the current step, for the progress lines
+        self.done = 0  # operations of the current step
         self._current = Step("", "", 0)
-        self._began = self._sampled = self._printed = time.monotonic()
+        self._began = self._sampled = self._printed = self._paused = time.monotonic()
         self._mapped_bytes = 0
-        self._references: list[float] = []
 
     def status(self) -> Any:
         status = control_status(self.data / "control.sock")
@@ -74,7 +66,6 @@ class Trial:
         pid, cpu_before = self.server.pid, cpu_us(self.server.pid)
         pathlib.Path(f"/proc/{pid}/clear_refs").write_text("5")  # resets VmHWM: proc(5)
         self.done = self._mapped_bytes = 0
-        self._references = []
         meter = Meter([pid]).start()
         self._began = self._printed = time.monotonic()
         yield
@@ -83,8 +74,6 @@ class Trial:
             meter.stop()
             step.busy_share = meter.others_share + meter.steal_share
         step.cpu_seconds = (cpu_us(self.server.pid) - (cpu_before if pid == self.server.pid else 0)) / 1e6
-        if len(self._references) >= REFERENCE_RUNS_MIN:
-            step.reference_seconds = statistics.fmean(self._references)
         self._sample()
         # The kernel's mark has the peaks between two samples, but counts mapped files too.
         step.peak_bytes = max(step.peak_bytes, memory_bytes(self.server.pid, "VmHWM") - self._mapped_bytes)
@@ -92,13 +81,28 @@ class Trial:
         self.steps.append(step)
         say(f"{self.title}: {name} took {step.seconds:.1f} s, in {step.peak_bytes // MIB} MiB")
 
+    def progress(self) -> float:
+        """In steps, the current one as the share that is done."""
+        return len(self.steps) + self.done / self._current.operations
+
+    def pause(self) -> None:
+        """Stops the server with its background work, and the step's clock."""
+        os.kill(self.server.pid, signal.SIGSTOP)
+        self._paused = time.monotonic()
+
+    def resume(self) -> None:
+        pause = time.monotonic() - self._paused
+        self._began += pause
+        self._printed += pause
+        os.kill(self.server.pid, signal.SIGCONT)
+
     def _sample(self) -> None:
         mapped = memory_bytes(self.server.pid, "RssFile")
         self._mapped_bytes = max(self._mapped_bytes, mapped)
         self._current.peak_bytes = max(self._current.peak_bytes, memory_bytes(self.server.pid, "VmRSS") - mapped)
 
     def tick(self) -> None:
-        """Samples the memory and the machine's speed, and prints the progress, each when it is due."""
+        """Samples the memory and prints the progress, each when it is due."""
         now, step = time.monotonic(), self._current
         if now - self._sampled < SAMPLE_SECONDS:
             return
@@ -106,7 +110,6 @@ class Trial:
         if not self.server.child.running():
             raise BenchError(f"the server ended with status {self.server.child.process.returncode}")
         self._sample()
-        self._references.append(reference_work())
         if now - self._printed >= PROGRESS_SECONDS:
             self._printed = now
             done = f"{self.done:,} of {step.operations:,}, " if self.done else ""
@@ -123,12 +126,11 @@ class Trial:
         log = self.server.folder / "program.log"
         log.unlink(missing_ok=True)
         deadline = time.monotonic() + PROGRAM_SECONDS_MAX
-        with Child(arguments, log) as child:
+        with Child(arguments, log) as child, open(pidfd.of(child.pid), "rb", buffering=0) as ended:
             while child.running():
                 if time.monotonic() > deadline:
                     raise BenchError(f"{arguments[0]} did not end within {PROGRAM_SECONDS_MAX} s")
-                with contextlib.suppress(subprocess.TimeoutExpired):
-                    child.process.wait(SAMPLE_SECONDS)
+                select.select([ended], [], [], SAMPLE_SECONDS)
                 self.tick()
         if child.process.returncode:
             raise BenchError(f"{arguments[0]} ended with status {child.process.returncode}: {child.tail()}")

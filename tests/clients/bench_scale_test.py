@@ -55,15 +55,15 @@ class Losses(WithFolder):
 
     def test_a_missing_or_changed_key_is_noticed(self):
         trial = self.trial()
-        keys.load(trial, "put", 5)
+        list(keys.load(trial, "put", 5))
         connection = self.enterContext(Connection(trial.server.address))
         connection.put("/bench/" + keys.KEY_FORMAT % 2, b"other")
-        self.assertRaisesRegex(BenchError, "wrong response for key-0+2", keys.load, trial, "get", 5)
+        self.assertRaisesRegex(BenchError, "wrong response for key-0+2", list, keys.load(trial, "get", 5))
         connection.delete("/bench/" + keys.KEY_FORMAT % 4)
-        self.assertRaisesRegex(BenchError, "4 keys, not 5", keys.list_all, trial, 5)
+        self.assertRaisesRegex(BenchError, "4 keys, not 5", list, keys.list_all(trial, 5))
         connection.delete("/bench/" + keys.KEY_FORMAT % 2)
-        self.assertRaisesRegex(BenchError, "key-0+2 belongs", keys.list_all, trial, 3)
-        self.assertRaisesRegex(BenchError, "HTTP/1.1 404", keys.load, trial, "get", 5)
+        self.assertRaisesRegex(BenchError, "key-0+2 belongs", list, keys.list_all(trial, 3))
+        self.assertRaisesRegex(BenchError, "HTTP/1.1 404", list, keys.load(trial, "get", 5))
 
     def test_a_changed_chunk_is_noticed(self):
         trial = self.trial()
@@ -76,10 +76,11 @@ class Losses(WithFolder):
         webhook = self.enterContext(contextlib.closing(events.Webhook(5)))
         trial = self.trial("--webhook", f"scale={webhook.url}")
         events.subscribe(trial)
-        keys.load(trial, "put", 4)
-        keys.load(trial, "put", 1)
+        list(keys.load(trial, "put", 4))
+        list(keys.load(trial, "put", 1))
         events.expect_waiting(trial, 5)
-        self.assertRaisesRegex(BenchError, "1 events never came, the first for key-0+4", events.drain, trial, webhook)
+        self.assertRaisesRegex(BenchError, "1 events never came, the first for key-0+4", list,
+                               events.drain(trial, webhook))
 
 
 class Limits(unittest.TestCase):

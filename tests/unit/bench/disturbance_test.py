@@ -1,4 +1,4 @@
-"""A measurement that others disturbed is repeated, or keeps its mark on every page. Limits follow a machine's speed."""
+"""A measurement that others disturbed is repeated, or keeps its mark on every page."""
 
 import contextlib
 import io
@@ -76,26 +76,16 @@ class Marks(unittest.TestCase):
             tables.of_scale(scale_report(0.0, failures=["over --memory"]))
 
 
-class Drift(unittest.TestCase):
-    def failures(self, growth, before, after, name="GET"):
-        tenth = Step(name, "key", 1, 100, 100, reference_seconds=before, peak_bytes=1, limit_bytes=1)
-        full = Step(name, "key", 10, 1000, 1000 * growth, reference_seconds=after)
-        return row_of("keys", tenth, full, 1.25).failures
+class Factor(unittest.TestCase):
+    def failures(self, growth, name):
+        tenth = Step(name, "key", 1, 100, 100, peak_bytes=1, limit_bytes=1)
+        return row_of("keys", tenth, Step(name, "key", 10, 1000, 1000 * growth), 1.25).failures
 
-    def test_a_machine_that_slowed_down_is_no_growth(self):
-        self.assertEqual(self.failures(1.5, 1.0, 1.3), [])
-
-    def test_the_correction_is_bounded(self):
-        self.assertEqual(self.failures(2.0, 1.0, 2.0), ["CPU grows"])
-
-    def test_a_machine_that_sped_up_hides_no_growth(self):
-        self.assertEqual(self.failures(1.1, 1.3, 1.0), ["CPU grows"])
-
-    def test_a_step_too_short_to_tell_has_the_plain_limit(self):
-        self.assertEqual((self.failures(1.2, None, 1.3), self.failures(1.3, None, 1.3)), ([], ["CPU grows"]))
+    def test_a_step_is_held_to_the_factor(self):
+        self.assertEqual([self.failures(growth, "GET") for growth in (1.24, 1.26)], [[], ["CPU grows"]])
 
     def test_a_start_may_double(self):
-        self.assertEqual([self.failures(growth, None, None, START) for growth in (1.9, 2.1)], [[], ["CPU grows"]])
+        self.assertEqual([self.failures(growth, START) for growth in (1.9, 2.1)], [[], ["CPU grows"]])
 
 
 if __name__ == "__main__":
