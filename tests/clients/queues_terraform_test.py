@@ -5,7 +5,7 @@ import unittest
 
 import boto3
 from strata_server import ACCESS_KEY, SECRET_KEY, StrataServer
-from terraform_program import SOURCES, TerraformTest
+from terraform_program import SOURCES, TerraformTest, aws_environment
 
 
 class Terraform(TerraformTest):
@@ -15,10 +15,7 @@ class Terraform(TerraformTest):
         self.server = self.enterContext(StrataServer())
 
     def environment(self):
-        # Whatever is not for loopback goes to the server too, so ACCOUNT.localhost need not be resolved.
-        return self.server.client_environment() | {
-            "TF_VAR_endpoint": self.server.endpoint, "HTTP_PROXY": self.server.endpoint,
-            "HTTPS_PROXY": self.server.endpoint, "NO_PROXY": "127.0.0.1"}
+        return aws_environment(self.server)
 
     def test_what_is_declared_carries_events_is_found_again_without_a_difference_and_is_removed(self):
         where = self.copy(SOURCES / "events")

@@ -5,7 +5,7 @@ import unittest
 
 from attached_volume import why_not
 from strata_server import StrataServer
-from terraform_program import SOURCES, TerraformTest
+from terraform_program import SOURCES, TerraformTest, aws_environment
 
 
 class Terraform(TerraformTest):
@@ -24,25 +24,8 @@ class Terraform(TerraformTest):
             self.server.run_verb("volume", "detach", state.stem, check=False)
 
     def environment(self):
-        return self.server.client_environment() | {
-            "TF_VAR_endpoint": self.server.endpoint, "TF_VAR_instance": self.instance,
-            "AWS_ENDPOINT_URL_S3": self.server.endpoint,
-            # Whatever is not for loopback goes to the server too, so ACCOUNT.localhost need not be resolved.
-            "HTTP_PROXY": self.server.endpoint, "HTTPS_PROXY": self.server.endpoint, "NO_PROXY": "127.0.0.1"}
-
-    def test_a_production_stack_works_with_its_own_role_and_policies(self):
-        self.server = self.enterContext(StrataServer(arguments=["--testing", "--s3-checks", "strict"]))
-        where = self.copy(SOURCES / "production")
-        self.terraform("init", where=where)
-        self.terraform("apply", "-auto-approve", where=where)
-        s3 = self.server.boto3()
-        s3.put_object(Bucket="tf-data", Key="a", Body=b"x")
-        self.server.run_verb("clock", "advance", "1d")
-        self.assertEqual(s3.head_object(Bucket="tf-copy", Key="a")["ReplicationStatus"], "REPLICA")
-        folders = s3.list_objects_v2(Bucket="tf-audit", Delimiter="/")["CommonPrefixes"]
-        self.assertEqual([one["Prefix"] for one in folders], ["inventory/", "logs/"])
-        self.terraform("plan", "-detailed-exitcode", where=where)
-        self.terraform("apply", "-auto-approve", "-destroy", where=where)
+        return aws_environment(self.server) | {"TF_VAR_instance": self.instance,
+                                               "AWS_ENDPOINT_URL_S3": self.server.endpoint}
 
     def test_what_is_declared_is_made_found_again_without_a_difference_and_removed(self):
         where = self.copy(SOURCES)

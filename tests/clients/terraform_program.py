@@ -27,6 +27,12 @@ def plugin_folders(provider):
     return [folder for folder in folders if list(pathlib.Path(folder).glob(f"*/hashicorp/{provider}"))]
 
 
+def aws_environment(server):
+    # Whatever is not for loopback goes to the server too, so ACCOUNT.localhost need not be resolved.
+    return server.client_environment() | {"TF_VAR_endpoint": server.endpoint, "HTTP_PROXY": server.endpoint,
+                                          "HTTPS_PROXY": server.endpoint, "NO_PROXY": "127.0.0.1"}
+
+
 class TerraformTest(unittest.TestCase):
     provider = ""
 
