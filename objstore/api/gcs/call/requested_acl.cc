@@ -54,7 +54,8 @@ Result<std::optional<access::Acl>> stated(std::string_view predefined, const Jso
 
 // The condition key values of a write. An invalid document is rejected later, when it is applied.
 api::ConditionValues terms_of_write(const Call& call, std::string_view predefined,
-                                    const Json& document, std::string_view source) {
+                                    const Json& document, std::string_view source,
+                                    std::string_view kept_kms_key) {
   api::ConditionValues terms;
   if (!predefined.empty()) terms.values.set("x-amz-acl", std::string(canned_name(predefined)));
   if (!source.empty()) {
@@ -65,7 +66,7 @@ api::ConditionValues terms_of_write(const Call& call, std::string_view predefine
     terms.values.set("x-amz-metadata-directive", replaces ? "REPLACE" : "COPY");
   }
   const std::string key = text_in(document, "kmsKeyName");
-  add_kms_terms(kms_key_of(call, key), terms);
+  add_kms_terms(kms_key_of(call, key.empty() ? kept_kms_key : key), terms);
   object::Attributes attributes;
   object::Extras extras;
   if (!apply_object_json(document, UpdateMode::kPatch, attributes, extras).ok()) return terms;
@@ -91,10 +92,12 @@ bool acls_count(const BucketSettings& settings) {
 
 async::Task<Status> require_write(const Call& call, const std::string& key,
                                   std::string_view predefined, const Json& document,
-                                  std::string_view source, std::optional<uint64_t> generation) {
+                                  std::string_view source, std::optional<uint64_t> generation,
+                                  std::string_view kept_kms_key) {
   const api::Requester requester = requester_of(call);
   if (api::owns(requester, call.rules)) co_return Status();
-  const api::ConditionValues terms = terms_of_write(call, predefined, document, source);
+  const api::ConditionValues terms =
+      terms_of_write(call, predefined, document, source, kept_kms_key);
   CO_TRY(co_await require(call, "s3:PutObject", key, generation, &terms));
   if (!predefined.empty() || document.contains("acl")) {
     CO_TRY(co_await require(call, "s3:PutObjectAcl", key, generation, &terms));

@@ -16,11 +16,13 @@ namespace strata::gcs {
 
 // Authorizes a write of the key with this document and predefined ACL. Write permission covers the
 // metadata. Setting an ACL, adding or removing protection, and If-Match need further permissions.
-// source: "BUCKET/KEY" of a copy source. All arguments outlive the task.
+// source: "BUCKET/KEY" of a copy source. kept_kms_key: the source's, if the write takes it over.
+// All arguments outlive the task.
 [[nodiscard]] async::Task<Status> require_write(const Call& call, const std::string& key,
                                                 std::string_view predefined, const Json& document,
                                                 std::string_view source = {},
-                                                std::optional<uint64_t> generation = {});
+                                                std::optional<uint64_t> generation = {},
+                                                std::string_view kept_kms_key = {});
 
 // The predefined ACL of a copy or a composed object, under either of its parameter names.
 [[nodiscard]] std::string_view predefined_of_destination(const Call& call);

@@ -54,22 +54,44 @@ Status describe_target(const Json& document, const object::ObjectInfo& source, N
   return {};
 }
 
-// A moved object keeps its KMS key and its ACL, unless the request names others. Only a caller who
-// may set an ACL takes one to another name.
-Status keep_protection(const Call& to, const Json& document, CopyPlan& copying) {
+// Only a caller who may set an ACL takes one to another name, and a public one only to a name that
+// the caller could make public.
+async::Task<Result<bool>> may_keep_acl(const Call& to, const Json& document, std::string_view from,
+                                       const CopyPlan& copying) {
+  const std::string& encoded = copying.source.extras.acl;
+  CO_TRY_ASSIGN(
+      const access::Decision decision,
+      api::decide(requester_of(to), {to.rules, "s3:PutObjectAcl", to.object_name}, nullptr));
+  if (!decision.allowed || encoded.empty()) co_return decision.allowed;
+  CO_TRY_ASSIGN(const access::Acl acl, access::decode_acl(encoded));
+  if (!access::is_public(acl)) co_return true;
+  if (!check_public(*to.bucket.settings, acl).ok()) co_return false;
+  const Status allowed = co_await require_write(to, to.object_name, "publicRead", document, from,
+                                                std::nullopt, copying.target.kms_key);
+  co_return allowed.ok();
+}
+
+// A moved object keeps its KMS key and its ACL, unless the request names others. The destination's
+// rules apply to them as if it had named these.
+async::Task<Status> keep_protection(const Call& to, const Json& document, std::string_view from,
+                                    CopyPlan& copying) {
   const object::Extras& source = copying.source.extras;
   NewObject& target = copying.target;
-  if (target.kms_key.empty() && to.head.headers.find("x-goog-encryption-key") == nullptr) {
-    target.kms_key = kms_key_in(source);
+  const std::string_view predefined = predefined_of_destination(to);
+  const std::string key = kms_key_in(source);
+  if (!key.empty() && target.kms_key.empty() &&
+      to.head.headers.find("x-goog-encryption-key") == nullptr) {
+    target.kms_key = key;
+    CO_TRY(
+        co_await require_write(to, to.object_name, predefined, document, from, std::nullopt, key));
   }
-  const bool names_acl = !predefined_of_destination(to).empty() || document.contains("acl");
-  if (names_acl || !to.rules.access->acls_count()) return {};
-  TRY_ASSIGN(const access::Decision decision,
-             api::decide(requester_of(to), {to.rules, "s3:PutObjectAcl", to.object_name}, nullptr));
-  if (!decision.allowed) return {};
+  const bool names_acl = !predefined.empty() || document.contains("acl");
+  if (names_acl || !to.rules.access->acls_count()) co_return Status();
+  CO_TRY_ASSIGN(const bool keeps, co_await may_keep_acl(to, document, from, copying));
+  if (!keeps) co_return Status();
   target.extras.acl = source.acl;
   target.extras.owner = source.owner;
-  return {};
+  co_return Status();
 }
 
 async::Task<Result<CopyPlan>> plan_copy(const Call& call, const Call& to) {
@@ -94,7 +116,9 @@ async::Task<Result<CopyPlan>> plan_copy(const Call& call, const Call& to) {
     apply_default_class(to, document, copying.target.attributes, copying.target.extras);
   }
   CO_TRY(apply_new_acl(to, predefined, document, copying.target.extras));
-  if (call.operation.handler == move_object) CO_TRY(keep_protection(to, document, copying));
+  if (call.operation.handler == move_object) {
+    CO_TRY(co_await keep_protection(to, document, from, copying));
+  }
   CO_TRY_ASSIGN(copying.target.conditions, write_conditions(call));
   co_return std::move(copying);
 }
@@ -213,17 +237,34 @@ std::string rewrite_json(const RewriteProgress& rewriting, uint64_t size, const 
   return std::move(out).take();
 }
 
+// Refuses now what the delete would refuse after the copy: undoing the copy would not bring back
+// what it replaced.
+async::Task<Status> check_source_can_go(const Call& call, const CopyPlan& copying) {
+  if (copying.by_generation) {
+    const Result<object::ObjectInfo> live =
+        co_await find_object(call, call.object_name, std::nullopt);
+    if (!live.ok() && live.error().code != Code::kNotFound) co_return live.error();
+    if (!live.ok() || live->generation != copying.source.generation) {
+      co_return Error(Code::kPreconditionFailed, "only the live generation can be moved");
+    }
+  }
+  // With versioning the source becomes noncurrent. Without, the version "null" goes, live or not.
+  if (object::versioning_of(call.bucket) == object::Versioning::kEnabled) co_return Status();
+  if (copying.source.version_id == object::kNullVersion) {
+    co_return check_source_unlocked(call, copying.source);
+  }
+  object::VersionName name{call.bucket_name, call.object_name, std::string(object::kNullVersion)};
+  const Result<object::ObjectInfo> older = co_await call.service.store.describe(std::move(name));
+  if (!older.ok()) co_return older.error().code == Code::kNotFound ? Status() : older.error();
+  co_return older->delete_marker ? Status() : check_source_unlocked(call, *older);
+}
+
 ResponseTask move_now(const Call& call) {
   CO_TRY_ASSIGN(const api::Bucket same, co_await call.service.find_bucket(call.bucket_name));
   const Call to = call.at(same, call.third_name);
   if (call.third_name == call.object_name) co_return invalid("An object moves to another name.");
   CO_TRY_ASSIGN(CopyPlan copying, co_await plan_copy(call, to));
-  // Undoing the copy would not bring back what it replaced. A locked source may still become a
-  // noncurrent version.
-  if (copying.source.version_id == object::kNullVersion &&
-      object::versioning_of(call.bucket) != object::Versioning::kEnabled) {
-    CO_TRY(check_source_unlocked(call, copying.source));
-  }
+  CO_TRY(co_await check_source_can_go(call, copying));
   CO_TRY_ASSIGN(object::CopyRequest copy, co_await copy_request(call, to, copying));
   object::RemoveRequest remove;
   remove.cause = call.cause;
