@@ -109,13 +109,14 @@ void Core::free_dropped(std::vector<DroppedBlobs> free) {
 void Core::poll_drives() {
   for (size_t i = 0; i < instances(); ++i) {
     if (!instance(i).drive) continue;
+    // Waiting for space is not being late. After a pause of the process, the writer may not yet
+    // have said again that it waits.
+    const bool waits = drive(i).space().has_waiting_write();
     const bool was_late = late_[i];
-    late_[i] = drive(i).committer().stuck(drive_timeout - last_chance());
-    if (!was_late || !drive(i).committer().stuck(drive_timeout)) continue;
-    if (drive(i).space().has_waiting_write()) {
-      drive(i).committer().notify_overdue();  // it resumes when there is space
-      continue;
-    }
+    late_[i] = !waits && drive(i).committer().stuck(drive_timeout - last_chance());
+    if (!drive(i).committer().stuck(drive_timeout)) continue;
+    if (waits) drive(i).committer().notify_overdue();  // it resumes when there is space
+    if (waits || !was_late) continue;
     drive(i).health().take_out(drive::timeout_reason(drive_timeout));
     drive(i).committer().abandon(drive(i).health().check().error());
   }
