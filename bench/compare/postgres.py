@@ -9,6 +9,7 @@ import glob
 import os
 import pathlib
 import pwd
+import re
 import shutil
 import subprocess
 
@@ -22,6 +23,7 @@ CREATE_SECONDS = 150
 STOP_SECONDS = 60
 GRACE_SECONDS = 60
 LOG_LINES_MAX = 5_000_000
+NOT_IN_A_PATH = re.compile(r"""["'`$\\,\n]""")  # pg_ctl gives paths to a shell, and a setting has a list of them
 
 
 def programs():
@@ -31,6 +33,8 @@ def programs():
 
 
 def why_not(folder):
+    if found := NOT_IN_A_PATH.search(str(pathlib.Path(folder).absolute())):
+        return f"PostgreSQL cannot be given a path with {found[0]!r}: choose another --out"
     if os.geteuid() != 0:
         return "PostgreSQL is run as another user, which needs root"
     if not programs():

@@ -2,6 +2,7 @@
 
 import collections
 import os
+import re
 
 from bench.common.processes import BenchError, Child
 from bench.compare import fio, responses
@@ -10,32 +11,33 @@ from bench.object.nginx import find_nginx, free_port
 from bench.object.presign import Presigner
 
 READY_SECONDS = 60
+NOT_IN_A_PATH = re.compile(r'["$\\]')  # these are special within the quotes of its configuration
 
 _CONFIG = """
 daemon off;
 {user}
 worker_processes auto;
-pid {folder}/nginx.pid;
-error_log {folder}/error.log warn;
+pid "{folder}/nginx.pid";
+error_log "{folder}/error.log" warn;
 events {{ worker_connections 1024; }}
 http {{
   sendfile on;
   log_format status $status;
-  access_log {folder}/failed.log status if=$failed;
+  access_log "{folder}/failed.log" status if=$failed;
   default_type application/octet-stream;
   keepalive_requests 1000000000;
-  client_body_temp_path {folder}/body;
-  proxy_temp_path {folder}/proxy;
-  fastcgi_temp_path {folder}/fastcgi;
-  uwsgi_temp_path {folder}/uwsgi;
-  scgi_temp_path {folder}/scgi;
+  client_body_temp_path "{folder}/body";
+  proxy_temp_path "{folder}/proxy";
+  fastcgi_temp_path "{folder}/fastcgi";
+  uwsgi_temp_path "{folder}/uwsgi";
+  scgi_temp_path "{folder}/scgi";
   {http}
   map $status $failed {{ 200 0; default 1; }}
   server {{ listen 127.0.0.1:{port}; {server} }}
 }}
 """
 _CACHE = """
-  proxy_cache_path {folder}/cache keys_zone=assets:8m max_size=1g;
+  proxy_cache_path "{folder}/cache" keys_zone=assets:8m max_size=1g;
   map_hash_bucket_size 1024;
   map_hash_max_size 65536;
   map $uri $signed {{ {signed} }}
@@ -67,6 +69,8 @@ class Nginx:
         except BenchError as error:
             raise BenchError(UNTRIED + str(error)) from None
         self.folder = (stage.folder / f"nginx-{name}").absolute()
+        if found := NOT_IN_A_PATH.search(str(self.folder)):
+            raise BenchError(f"{UNTRIED}nginx cannot be given a path with {found[0]!r}: choose another --out")
         self.folder.mkdir()
         port = free_port()
         config = self.folder / "nginx.conf"
@@ -101,7 +105,7 @@ def serving_folder(stage, folder, load, count):
     for name in names(load, count):
         (files / name).write_bytes(os.urandom(load.bytes))
     os.sync()
-    return Nginx(stage, "folder", f"root {files};")
+    return Nginx(stage, "folder", f'root "{files}";')
 
 
 def caching_bucket(stage, load, count):

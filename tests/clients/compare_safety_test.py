@@ -19,13 +19,14 @@ sys.path.insert(0, str(ROOT))
 
 from bench.common import nbd_wire  # noqa: E402
 from bench.common.processes import BenchError  # noqa: E402
-from bench.compare import fio, mounts  # noqa: E402
+from bench.compare import fio, mounts, postgres, web  # noqa: E402
 from bench.compare.load_tools import LoadTools  # noqa: E402
 from bench.compare.model import MIB  # noqa: E402
 from bench.compare.options import parse  # noqa: E402
 from bench.compare.stage import FILL, Stage  # noqa: E402
 from bench.compare.store import Store  # noqa: E402
 from bench.compare.targets import Bucket, Disk  # noqa: E402
+from bench.object.client import Connection  # noqa: E402
 
 # Each runs two workers for ten minutes, in the folder that it is given.
 LOADS = {
@@ -84,6 +85,25 @@ class Safety(unittest.TestCase):
             with self.subTest(name), self.assertRaisesRegex(BenchError, "fio cannot be given"):
                 fio.execute(program, job, self.folder / "job", 60, dict(os.environ))
         self.assertEqual(kept.read_bytes(), b"mine")
+
+    def test_postgresql_gets_no_path_that_a_shell_would_expand(self):
+        for name in "a$b", "a`b`", "a'b":
+            self.assertIn("choose another --out", postgres.why_not(self.folder / name))
+
+    def test_nginx_serves_a_folder_with_a_space_and_gets_none_with_a_variable(self):
+        try:
+            web.find_nginx()
+        except BenchError as error:
+            self.skipTest(str(error))
+
+        def serve(name):
+            (self.folder / name).mkdir()
+            stage = types.SimpleNamespace(folder=self.folder / name, on_exit=self.addCleanup)
+            return web.serving_folder(stage, stage.folder, types.SimpleNamespace(bytes=5), 1)
+
+        with Connection(("127.0.0.1", int(serve("a b").host.partition(":")[2]))) as connection:
+            self.assertEqual(connection.get("/o5_0_5"), (self.folder / "a b/assets/o5_0_5").read_bytes())
+        self.assertRaisesRegex(BenchError, "choose another --out", serve, "a$uri")
 
     def test_the_volume_is_reached_below_any_name(self):
         folder = self.folder / "Zoë & 100%41"
