@@ -13,6 +13,7 @@ from bench.scale import keys
 from bench.scale.trial import SAMPLE_SECONDS, Setting, Step, Trial, started
 from bench.scale.turns import Turns
 
+PUTS_PER_RUN = 10_000  # so that the smaller size has ten turns
 STALL_SECONDS_MAX = 120
 POST_BYTES_MAX = 64 << 10
 RULES = (b"<NotificationConfiguration><QueueConfiguration><Queue>arn:minio:sqs::scale:webhook</Queue>"
@@ -114,7 +115,7 @@ def run(setting: Setting, count: int, steps: list[Step]) -> Turns:
         with started(setting, f"{count:,} events", steps, "--webhook", f"scale={webhook.url}") as trial:
             subscribe(trial)
             with trial.step("PUT, webhook down", "event", count):
-                yield from keys.load(trial, "put", count)
+                yield from keys.load(trial, "put", count, per_run=PUTS_PER_RUN)
                 expect_waiting(trial, count)
             # A start counts the events that wait, so its cost is per event.
             trial.restart(lambda: expect_waiting(trial, count), "event", count)

@@ -12,17 +12,18 @@ from bench.scale.trial import Setting, Step, Trial, started
 from bench.scale.turns import Turns
 
 KEY_FORMAT = "key-%012d"  # as in tests/load/key_load.cc
-KEYS_PER_RUN = 10_000  # of key_load; the same at both sizes, since each run opens its connections anew
+# A run of key_load costs the server about 20 ms for its connections, a hundredth of these GETs.
+KEYS_PER_RUN = 25_000
 # The distance from one request's key to the next, as a share of all keys. Irrational shares scatter evenly.
 STRIDES = {"put": (math.sqrt(5) - 1) / 2, "get": math.sqrt(2) - 1}
 
 
-def load(trial: Trial, method: str, count: int, end: int | None = None) -> Turns:
+def load(trial: Trial, method: str, count: int, end: int | None = None, per_run: int = KEYS_PER_RUN) -> Turns:
     """Puts or gets each of `count` keys once, or only the first `end` of that order."""
     stride = next(n for n in itertools.count(int(count * STRIDES[method])) if math.gcd(n, count) == 1)
     end = end or count
-    for first in range(0, end, KEYS_PER_RUN):
-        last = min(first + KEYS_PER_RUN, end)
+    for first in range(0, end, per_run):
+        last = min(first + per_run, end)
         trial.run(trial.setting.key_load, method, trial.server.address[1], BUCKET, count, stride, first, last)
         trial.done = last
         yield trial

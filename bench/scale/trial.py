@@ -40,6 +40,7 @@ class Step:
     peak_bytes: int = 0  # resident memory without mapped files, which is what --memory limits
     limit_bytes: int = 0
     disk_bytes: int = 0  # of the data folder, after the step
+    read_bytes: int | None = None  # by the server from the disk, not the page cache; unknown for a start
     busy_share: float | None = None  # of all cores, used by others or taken by the hypervisor; unknown for a start
 
 
@@ -72,6 +73,7 @@ class Trial:
         step.seconds = time.monotonic() - self._began
         if pid == self.server.pid:
             meter.stop()
+            step.read_bytes = meter.read
             step.busy_share = meter.others_share + meter.steal_share
         step.cpu_seconds = (cpu_us(self.server.pid) - (cpu_before if pid == self.server.pid else 0)) / 1e6
         self._sample()
