@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "objstore/api/azure/call/blob_headers.h"
+#include "objstore/api/azure/call/directory_mark.h"
 #include "objstore/api/azure/call/path_access.h"
 #include "objstore/api/azure/call/permission.h"
 #include "objstore/api/azure/request/errors.h"
@@ -50,7 +51,7 @@ async::Task<Result<uint64_t>> remove_directory(const Call& call, const BlobCondi
     if (tree.has_children && !recursive) {
       return refuse(call.operation.of_data_lake ? code::kDirectoryNotEmpty : "DirectoryIsNotEmpty");
     }
-    TRY(check_path(conditions, path, call.now()));
+    TRY(check_path(call, conditions, path));
     if (tree.has_keys) TRY(require_below(call, call.identity, call.target.blob));
     if (path.info) generation = path.info->generation;
     return object::TreeDepth::kRecursive;
@@ -79,12 +80,18 @@ async::Task<Result<bool>> has_keys_below(const Call& call, const std::string& ke
   co_return !children.objects.empty();
 }
 
-Status check_path(BlobConditions conditions, const Path& path, io::WallTime now, Change change) {
-  if (path.directory && !path.info && conditions.if_match &&
-      object::etag_list_matches(*conditions.if_match, kEtagOfPrefix, false)) {
-    conditions.if_match.reset();
+Status check_path(const Call& call, BlobConditions conditions, const Path& path, Change change) {
+  std::optional<object::ObjectInfo> implied;
+  if (path.directory && !path.info) {
+    if (change != Change::kNewVersion) {
+      implied = implied_directory({}, call.bucket.created);
+    } else if (conditions.if_match &&
+               object::etag_list_matches(*conditions.if_match, kEtagOfPrefix, false)) {
+      conditions.if_match.reset();  // for a new path it has an entity tag, but is not in the way
+    }
   }
-  return check_write(conditions, path.info ? &*path.info : nullptr, path.state, now, change);
+  const std::optional<object::ObjectInfo>& info = path.info ? path.info : implied;
+  return check_write(conditions, info ? &*info : nullptr, path.state, call.now(), change);
 }
 
 Status require_below(const Call& call, const Identity& who, const std::string& path) {

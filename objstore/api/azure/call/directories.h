@@ -23,8 +23,8 @@ struct Path {
 [[nodiscard]] Result<Path> path_of(const object::TreeState& tree);
 [[nodiscard]] async::Task<Result<bool>> has_keys_below(const Call& call, const std::string& key);
 
-// Checks a write's preconditions on the path.
-[[nodiscard]] Status check_path(BlobConditions conditions, const Path& path, io::WallTime now,
+// Checks a write's preconditions on a path in the call's container.
+[[nodiscard]] Status check_path(const Call& call, BlobConditions conditions, const Path& path,
                                 Change change = Change::kOfVersion);
 // Authorizes a recursive operation. It needs permission to list; a SAS for one file is not enough.
 [[nodiscard]] Status require_below(const Call& call, const Identity& who, const std::string& path);

@@ -70,7 +70,7 @@ struct AccessWriter {
   }
 
   [[nodiscard]] ResponseTask write(const std::string& key, const Path& path) const {
-    if (!path.info) CO_TRY(check_path(conditions, path, call.now()));
+    if (!path.info) CO_TRY(check_path(call, conditions, path));
     if (key.empty()) co_return co_await write_root();
     const object::VersionName name{call.bucket.name, key, {}};
     CO_TRY(co_await require(call, "s3:PutObjectAcl", name));

@@ -6,6 +6,7 @@
 #include "objstore/api/azure/call/blob_headers.h"
 #include "objstore/api/azure/call/conditions.h"
 #include "objstore/api/azure/call/customer_key.h"
+#include "objstore/api/azure/call/directory_mark.h"
 #include "objstore/api/azure/call/ignored.h"
 #include "objstore/api/azure/call/lease_headers.h"
 #include "objstore/api/azure/call/operations.h"
@@ -76,7 +77,8 @@ ResponseTask get_path_properties(const Call& call) {
     add_blob_headers(*path.info, path.state, call.now(), false, headers);
     headers.add("x-ms-properties", properties_text(path.info->attributes.user_metadata));
   } else {
-    CO_TRY(check_path(conditions, path, call.now()));
+    const object::ObjectInfo implied = implied_directory({}, call.bucket.created);
+    CO_TRY(check_read(conditions, implied, path.state, call.now()));
     headers.add("etag", "\"" + std::string(kEtagOfPrefix) + "\"");
     headers.add("last-modified", codec::format_http_date(call.bucket.created));
   }

@@ -97,7 +97,7 @@ class PathRename {
     TRY_ASSIGN(const Path source, path_of(state.source));
     if (!source.exists()) return refuse("SourcePathNotFound");
     TRY_ASSIGN(BlobConditions conditions, parse_conditions(to_.headers(), "x-ms-source-"));
-    if (const Status holds = check_path(std::move(conditions), source, to_.now()); !holds.ok()) {
+    if (const Status holds = check_path(from_, std::move(conditions), source); !holds.ok()) {
       const bool unmet = holds.error().reason == code::kConditionNotMet;
       return unmet ? refuse(code::kSourceConditionNotMet) : holds.error();
     }
@@ -142,7 +142,7 @@ class PathRename {
   [[nodiscard]] Status check_destination(const Path& source, const object::TreeState& tree) const {
     TRY_ASSIGN(const Path there, path_of(tree));
     TRY_ASSIGN(BlobConditions conditions, parse_conditions(to_));
-    TRY(check_path(std::move(conditions), there, to_.now(), Change::kNewVersion));
+    TRY(check_path(to_, std::move(conditions), there, Change::kNewVersion));
     const bool occupied = to_.service.account.hierarchical ? there.exists() : !!there.info;
     if (occupied && there.directory != source.directory) {
       return refuse("InvalidSourceOrDestinationResourceType");

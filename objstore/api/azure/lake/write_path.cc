@@ -159,8 +159,9 @@ ResponseTask flush_until(const Call& call, BlobConditions conditions, uint64_t p
   const object::Conditions rules =
       conditions_of_change(std::move(conditions), call.now(), Change::kOfVersion, std::move(edit));
   // Tags and holds change without a new metageneration, so they are read under the key's lock.
-  commit.conditions.decide = [&rules](const object::ObjectInfo* current, object::Extras& next) {
+  commit.conditions.decide = [&](const object::ObjectInfo* current, object::Extras& next) {
     if (current != nullptr) next = current->extras;
+    if (next.retention && next.retention->until <= call.now()) next.retention.reset();
     return rules.decide(current, next);
   };
   CO_TRY_ASSIGN(const object::ObjectInfo info,
