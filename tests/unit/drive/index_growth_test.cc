@@ -90,6 +90,19 @@ TEST_F(IndexGrowth, scattered_rows_are_rewritten_a_few_times_only) {
   EXPECT_LT(table_bytes_seen(), 6 * kRows * kRowBytes);
 }
 
+TEST_F(IndexGrowth, places_of_ascending_blobs_take_less_than_two_writes_each) {
+  constexpr size_t kBlobs = 20'000;
+  constexpr size_t kPlaceBytes = 30;
+  open(64 * kMiB);
+  for (size_t i = 0; i < kBlobs; ++i) {
+    Batch batch = index_->batch();
+    batch.put(Table::kData, key('b', i), std::string(kRowBytes, 'r'));
+    ASSERT_TRUE(index_->write(batch, false).ok());
+    if (i % 100 == 0) table_bytes_seen();
+  }
+  EXPECT_LT(table_bytes_seen(), kBlobs * kPlaceBytes * 19 / 10);
+}
+
 TEST_F(IndexGrowth, a_power_cut_among_flushes_for_memory_loses_no_write_of_any_table) {
   constexpr std::array kWritten = {Table::kRows, Table::kBlobs, Table::kLog};
   SeededRandom random(1);

@@ -24,7 +24,7 @@ constexpr std::array<TableShape, kFamilies> kTableShapes = {{
     {4 * kMiB, 64 * kMiB, 4},   // dropped
     {6 * kMiB, 64 * kMiB, 4},   // log
     {1 * kMiB, 64 * kMiB, 4},   // gone
-    {4 * kMiB, 16 * kMiB, 8},   // places
+    {4 * kMiB, 4 * kMiB, 8},    // places
 }};
 // Of one level's size to that of the level above it.
 constexpr int kLevelRatio = 5;
@@ -100,6 +100,8 @@ void set_shape(rocksdb::ColumnFamilyOptions& options, Table table, Scale scale,
   if (table == Table::kRows) {
     options.sst_partitioner_factory =
         std::make_shared<KindPartitionerFactory>(options.max_bytes_for_level_base / kKindDivisor);
+  } else if (table == Table::kLocations) {
+    options.sst_partitioner_factory = std::make_shared<EmptyKeyPartitionerFactory>();
   }
 }
 

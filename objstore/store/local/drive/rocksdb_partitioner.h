@@ -1,7 +1,5 @@
-// Has a merge begin a new file where the first byte of the keys changes, which is a row's kind.
-//
-// Events arrive in the order of their keys, and objects in any order. A file with events alone
-// overlaps nothing below it, so RocksDB moves it down without rewriting it.
+// Has a merge give keys that ascend files of their own. Such a file overlaps nothing below it, so
+// RocksDB moves it down without rewriting it.
 //
 // It needs RocksDB's headers, so only .cc files of this folder include it.
 #pragma once
@@ -13,6 +11,8 @@
 
 namespace strata::drive {
 
+// Begins a new file where the first byte of the keys changes, which is a row's kind. Events arrive
+// in the order of their keys, and objects in any order.
 class KindPartitioner final : public rocksdb::SstPartitioner {
  public:
   explicit KindPartitioner(uint64_t file_bytes_min) : file_bytes_min_(file_bytes_min) {}
@@ -44,6 +44,26 @@ class KindPartitionerFactory final : public rocksdb::SstPartitionerFactory {
 
  private:
   const uint64_t file_bytes_min_;
+};
+
+// Ends a file after the empty key, which is the replay point among the ascending keys of places.
+class EmptyKeyPartitioner final : public rocksdb::SstPartitioner {
+ public:
+  [[nodiscard]] const char* Name() const override { return "strata.EmptyKeyPartitioner"; }
+  rocksdb::PartitionerResult ShouldPartition(const rocksdb::PartitionerRequest& at) override {
+    const bool ends = at.prev_user_key->empty() && !at.current_user_key->empty();
+    return ends ? rocksdb::kRequired : rocksdb::kNotRequired;
+  }
+  bool CanDoTrivialMove(const rocksdb::Slice&, const rocksdb::Slice&) override { return true; }
+};
+
+class EmptyKeyPartitionerFactory final : public rocksdb::SstPartitionerFactory {
+ public:
+  [[nodiscard]] const char* Name() const override { return "strata.EmptyKeyPartitionerFactory"; }
+  [[nodiscard]] std::unique_ptr<rocksdb::SstPartitioner> CreatePartitioner(
+      const rocksdb::SstPartitioner::Context&) const override {
+    return std::make_unique<EmptyKeyPartitioner>();
+  }
 };
 
 }  // namespace strata::drive
