@@ -107,12 +107,15 @@ bool ReserveFile::make_space(Use use, uint64_t bytes) {
     log::warning("drive.no_room", {{"path", deps_.path},
                                    {"advice", "delete something or add space: it then goes on"}});
   }
-  waited_at_ = std::chrono::steady_clock::now().time_since_epoch().count();
+  ++waiting_;
   changed_.wait_for(lock, kWaitForSpace);
+  waited_at_ = std::chrono::steady_clock::now().time_since_epoch().count();
+  --waiting_;
   return waits_;
 }
 
 bool ReserveFile::is_waited_for() const noexcept {
+  if (waiting_ > 0) return true;
   const SteadyTime last{SteadyTime::duration(waited_at_.load())};
   return last != SteadyTime() && std::chrono::steady_clock::now() - last < kStillWaiting;
 }

@@ -131,6 +131,7 @@ class ReserveFile {
   const Deps deps_;
   std::atomic<uint64_t> left_{0};      // changed with mutex_ held
   std::atomic<int64_t> waited_at_{0};  // when a write last found no space: ticks of the clock
+  std::atomic<int> waiting_{0};        // writes that wait now, however long the process has paused
   std::atomic<uint64_t> reclaims_{0};
   std::atomic<bool> scarce_{false};
   Mutex mutex_;
