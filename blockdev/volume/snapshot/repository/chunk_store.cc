@@ -3,6 +3,8 @@
 
 #include <fmt/format.h>
 
+#include <utility>
+
 #include "common/base/check.h"
 #include "common/base/log.h"
 
@@ -22,6 +24,19 @@ std::string chunk_key(const ChunkId& id) {
 
 Result<bool> ChunkStore::put_chunk(const ChunkId& id, Bytes bytes) {
   CHECK(bytes.size() == kChunkBytes);
+  {
+    const MutexLock lock(mutex_);
+    ++puts_[id].running;
+  }
+  Result<bool> is_new = write_unless_intact(id, bytes);
+  const MutexLock lock(mutex_);
+  Puts& puts = puts_[id];
+  if (is_new.ok() && *is_new) is_new = !std::exchange(puts.counted, true);
+  if (--puts.running == 0) puts_.erase(id);
+  return is_new;
+}
+
+Result<bool> ChunkStore::write_unless_intact(const ChunkId& id, Bytes bytes) {
   const std::string key = chunk_key(id);
   const Result<ByteVector> there = backend_->get(key, kChunkBytes);
   const bool intact = there.ok() && as_text(*there) == as_text(bytes);

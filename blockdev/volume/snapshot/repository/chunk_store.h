@@ -8,6 +8,7 @@
 #pragma once
 
 #include <functional>
+#include <map>
 #include <memory>
 #include <optional>
 #include <set>
@@ -42,8 +43,8 @@ class ChunkStore {
  public:
   explicit ChunkStore(std::unique_ptr<RepositoryBackend> backend) : backend_(std::move(backend)) {}
 
-  // Stores the chunk unless the backend already has it intact. Returns whether it was written.
-  // bytes: kChunkBytes, whose hash is `id`.
+  // Stores the chunk unless the backend already has it intact. Returns whether it is new: of
+  // concurrent calls that write it, only one says so. bytes: kChunkBytes, whose hash is `id`.
   [[nodiscard]] Result<bool> put_chunk(const ChunkId& id, Bytes bytes);
   // Reads a chunk into a buffer of kChunkBytes. kNotFound if it is missing; kCorrupt on a hash
   // mismatch, which is recorded as damage.
@@ -82,6 +83,13 @@ class ChunkStore {
   [[nodiscard]] RepositoryBackend& backend() noexcept { return *backend_; }
 
  private:
+  // The concurrent puts of one chunk.
+  struct Puts {
+    size_t running = 0;
+    bool counted = false;
+  };
+
+  [[nodiscard]] Result<bool> write_unless_intact(const ChunkId& id, Bytes bytes);
   [[nodiscard]] Status read_chunk(const ChunkId& id, MutableBytes into);
   void record_damage(const ChunkId& id);
   void remember(const std::string& name, bool exists);
@@ -90,6 +98,7 @@ class ChunkStore {
   Mutex mutex_;
   std::set<ChunkId> damaged_ GUARDED_BY(mutex_);    // even if the record could not be written
   std::set<std::string> names_ GUARDED_BY(mutex_);  // of manifests, kSnapshotsMax at most
+  std::map<ChunkId, Puts> puts_ GUARDED_BY(mutex_);
 };
 
 // "chunks/ab/abcd..."
