@@ -8,13 +8,15 @@
 namespace strata::store::local {
 namespace {
 
-// Merges a stopped drive's tables, and returns the path of the one that holds the text.
-std::string only_table_with(io::FileSystem& disk, const std::string& drive, std::string_view text) {
+// Merges a stopped drive's tables, and returns the path of the one that holds the text. Smaller
+// files than `bytes_min` do not count.
+std::string only_table_with(io::FileSystem& disk, const std::string& drive, std::string_view text,
+                            size_t bytes_min = 0) {
   tests::with_index(disk, drive, tests::merge_tables);
   std::vector<std::string> paths = tests::paths_with(disk, drive + "/index", ".sst");
   std::erase_if(paths, [&](const std::string& path) {
     const ByteVector all = io::read_file(disk, path, kGiB).value();
-    return as_text(all).find(text) == std::string::npos;
+    return all.size() < bytes_min || as_text(all).find(text) == std::string::npos;
   });
   CHECK(paths.size() == 1);
   return paths.front();
@@ -123,7 +125,8 @@ class MoveOfTheOnlyCopy : public ::testing::Test {
 
 TEST_F(MoveOfTheOnlyCopy, gives_up_no_bodies_because_a_damaged_table_was_accepted) {
   one_.stop();
-  damage_block(disk_, only_table_with(disk_, "/d0", "nameplaces"), 50);
+  constexpr size_t kMoreThanReplayPoint = 2 * kKiB;
+  damage_block(disk_, only_table_with(disk_, "/d0", "nameplaces", kMoreThanReplayPoint), 50);
   ASSERT_TRUE(one_.start().ok());
   ASSERT_TRUE(one_.store().replace_drive("/d0", {&disk_, "/d1"}).ok());
   expect_it_waits("has a damaged index");
