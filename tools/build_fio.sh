@@ -5,6 +5,8 @@ set -euo pipefail
 target=$(realpath -m "${1:-$(dirname "$(readlink -f "$0")")/../build/fio}")
 cd "$(dirname "$(readlink -f "$0")")/.."
 source tools/packages.sh
+source tools/take_turns.sh
+take_turns "$target"
 if [ -x "$target/fio" ] && [ -f "$target/SOURCE" ]; then exit 0; fi
 [ "$(package_source compare)" != conda ] || exit 0  # its fio has the http engine
 if ! command -v apt-get >/dev/null; then

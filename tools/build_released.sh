@@ -4,11 +4,13 @@ set -euo pipefail
 cd "$(dirname "$(readlink -f "$0")")/.."
 source tools/packages.sh
 source tools/build.sh
+source tools/take_turns.sh
 if [ $# -ne 1 ] || ! commit=$(git rev-parse --quiet --verify --short=8 "$1^{commit}"); then
   echo "usage: tools/build_released.sh COMMIT, in a clone that has the commit" >&2
   exit 2
 fi
 folder=$PWD/build/released/$commit
+take_turns "$folder"
 if [ ! -x "$folder/strata" ]; then
   ensure_packages build >&2
   rm -rf "$folder/source"

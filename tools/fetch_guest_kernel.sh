@@ -7,6 +7,7 @@
 #                                what ublk learnt after 6.12. apt's own sources stay as they are.
 set -euo pipefail
 cd "$(dirname "$(readlink -f "$0")")/.."
+source tools/take_turns.sh
 
 fetch_old() {  # FOLDER
   # The package of the newest one only names it.
@@ -43,6 +44,7 @@ case ${1:-} in
   new) folder=build/guest-new fetch=fetch_new ;;
   *) echo "usage: $0 [new]" >&2; exit 2 ;;
 esac
+take_turns "$folder"
 if [ ! -e "$folder/ready" ]; then
   rm -rf "$folder"
   mkdir -p "$folder/packages"

@@ -3,7 +3,9 @@
 # package would start a server on port 80.
 set -euo pipefail
 cd "$(dirname "$(readlink -f "$0")")/.."
+source tools/take_turns.sh
 target=$PWD/build/nginx
+take_turns "$target"
 if [ -x "$target/usr/sbin/nginx" ] || [ -x /usr/sbin/nginx ] || command -v nginx >/dev/null; then
   exit 0
 fi
