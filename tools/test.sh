@@ -39,6 +39,7 @@ soak=()
 released=()
 lakes=()
 all=0
+compares=0
 without_long=(--batch 30 --leave-out tests/long_tests.toml)
 quick=("${without_long[@]}")
 groups=()
@@ -52,8 +53,12 @@ while [ $# -gt 0 ]; do
   # Whoever asks for a build or a part of the tests gets all of it.
   [[ $1 =~ ^--(new-seeds|fuzz-seconds)$ ]] || quick=()
   case "$1" in
-    --full) ;;
-    --with) groups+=(--with "${2:?--with needs a group}"); shift ;;
+    --full) compares=1 ;;
+    --with)
+      groups+=(--with "${2:?--with needs a group}")
+      [[ ,$2, != *,compare,* ]] || compares=1
+      shift
+      ;;
     --asan) preset=asan ;;
     --tsan) preset=tsan ;;
     --label) filter+=(-L "$2"); shift ;;
@@ -103,7 +108,7 @@ while [ $# -gt 0 ]; do
       fi
       ;;
     --new-seeds) export STRATA_TEST_NEW_SEEDS=1 ;;
-    --all) all=1; long=(); export STRATA_TEST_NEW_SEEDS=1 ;;
+    --all) all=1; compares=1; long=(); export STRATA_TEST_NEW_SEEDS=1 ;;
     --ceph) long=(-L ceph); fuzz_seconds=0 ;;
     --released-pools) released_pools=1 ;;
     --newest-sdks) newest_sdks=1 ;;
@@ -277,6 +282,8 @@ if [ "$all" -gt 0 ]; then
   step build_sdk_clients tools/build_sdk_clients.sh
   export STRATA_TEST_LARGE=1
 fi
+# Beside other tests, this build would use up the time of the test that asks for it.
+[ "$compares" -eq 0 ] || step build_fio tools/build_fio.sh
 if [ "$fuzz_seconds" -gt 0 ] && [ "$preset" = test ]; then
   step libfuzzer tools/fuzz.sh "$fuzz_seconds"
 fi
