@@ -91,6 +91,7 @@ class Safety(unittest.TestCase):
             self.assertIn("choose another --out", postgres.why_not(self.folder / name))
 
     def test_nginx_serves_a_folder_with_a_space_and_gets_none_with_a_variable(self):
+        subprocess.run([ROOT / "tools/fetch_nginx.sh"], timeout=300, check=False)  # it fails without apt
         try:
             web.find_nginx()
         except BenchError as error:
