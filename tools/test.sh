@@ -39,7 +39,6 @@ soak=()
 released=()
 lakes=()
 all=0
-compares=0
 without_long=(--batch 30 --leave-out tests/long_tests.toml)
 quick=("${without_long[@]}")
 groups=()
@@ -53,12 +52,8 @@ while [ $# -gt 0 ]; do
   # Whoever asks for a build or a part of the tests gets all of it.
   [[ $1 =~ ^--(new-seeds|fuzz-seconds)$ ]] || quick=()
   case "$1" in
-    --full) compares=1 ;;
-    --with)
-      groups+=(--with "${2:?--with needs a group}")
-      [[ ,$2, != *,compare,* ]] || compares=1
-      shift
-      ;;
+    --full) ;;
+    --with) groups+=(--with "${2:?--with needs a group}"); shift ;;
     --asan) preset=asan ;;
     --tsan) preset=tsan ;;
     --label) filter+=(-L "$2"); shift ;;
@@ -108,7 +103,7 @@ while [ $# -gt 0 ]; do
       fi
       ;;
     --new-seeds) export STRATA_TEST_NEW_SEEDS=1 ;;
-    --all) all=1; compares=1; long=(); export STRATA_TEST_NEW_SEEDS=1 ;;
+    --all) all=1; long=(); export STRATA_TEST_NEW_SEEDS=1 ;;
     --ceph) long=(-L ceph); fuzz_seconds=0 ;;
     --released-pools) released_pools=1 ;;
     --newest-sdks) newest_sdks=1 ;;
@@ -214,6 +209,12 @@ build_and_install() {
 # CTest writes its lists of tests when it first reads them. Two runs must not do that at once.
 discover_tests() { locked "${folder##*/}" ctest --test-dir "$folder" --show-only --quiet; }
 
+runs_comparisons() {
+  [ ${#quick[@]} -eq 0 ] || [[ " ${groups[*]} " =~ [\ ,]compare[\ ,] ]] || return 1
+  grep -qE ' client[.](compare|compare_jobs|compare_own_fio|console_compare)$' \
+    <(ctest --test-dir "$folder" --show-only "${long[@]}" "${filter[@]}")
+}
+
 # step NAME COMMAND...: something outside ctest that counts as one test.
 steps=()
 step() {
@@ -283,7 +284,7 @@ if [ "$all" -gt 0 ]; then
   export STRATA_TEST_LARGE=1
 fi
 # Beside other tests, this build would use up the time of the test that asks for it.
-[ "$compares" -eq 0 ] || step build_fio tools/build_fio.sh
+if runs_comparisons; then step build_fio tools/build_fio.sh; fi
 if [ "$fuzz_seconds" -gt 0 ] && [ "$preset" = test ]; then
   step libfuzzer tools/fuzz.sh "$fuzz_seconds"
 fi
