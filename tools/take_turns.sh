@@ -6,5 +6,10 @@ take_turns() {
   local lock
   mkdir -p "$(dirname "$1")"
   exec {lock}>>"$1.lock"
-  flock "$lock"
+  if ! flock --nonblock "$lock"; then
+    echo "Waiting for another script that fills $1" >&2
+    flock "$lock"
+  fi
+  # shellcheck disable=SC2064  # the number is known only here
+  trap "flock --unlock $lock" EXIT  # a daemon that the script has started may keep the descriptor
 }

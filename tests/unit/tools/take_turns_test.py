@@ -49,6 +49,12 @@ class TakeTurns(unittest.TestCase):
         self.program("git", "#!/bin/bash\necho 1234abcd\n")
         self.assertEqual(self.seen_by("build/released/1234abcd", "tools/build_released.sh", "HEAD"), "held\n")
 
+    def test_a_child_that_outlives_the_script_keeps_nobody_out(self):
+        script = "source tools/take_turns.sh; take_turns build/fio; cat <&0 >/dev/null & exit 3"
+        with subprocess.Popen(["bash", "-euc", script], cwd=self.top, stdin=subprocess.PIPE) as first:
+            self.assertEqual(first.wait(60), 3)  # its child lives until the pipe is closed
+            self.assertEqual(self.seen_by("build/fio", "probe"), "free\n")
+
 
 if __name__ == "__main__":
     unittest.main()
