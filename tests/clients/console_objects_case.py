@@ -3,6 +3,7 @@
 import json
 import urllib.parse
 
+from browser import WAIT_SECONDS
 from console_case import ConsoleCase
 from strata_server import wait_for
 
@@ -82,10 +83,10 @@ class ObjectsCase(ConsoleCase):
         self.browser.run("document.querySelectorAll('.notes button').forEach((one) => one.click())")
         self.browser.until("!document.querySelector('.notes .notice')")
 
-    def outcome(self, kind, text):
+    def outcome(self, kind, text, seconds=WAIT_SECONDS):
         """Waits for the message of an action, which has to be of this kind: good or error."""
         found = "document.querySelector('.notes .notice, .panel [role=alert], form [role=alert]')"
-        good, said = self.browser.until(f"{found} && [{found}.matches('.good'), {found}.innerText]")
+        good, said = self.browser.until(f"{found} && [{found}.matches('.good'), {found}.innerText]", seconds)
         self.assertEqual("good" if good else "error", kind, said)
         self.assertIn(text, said)
         self.close_notes()

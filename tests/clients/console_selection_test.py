@@ -10,6 +10,7 @@ import zipfile
 from console_objects_case import CHOOSE_ALL, PANEL_DELETE, ObjectsCase
 
 MANY = 1050  # more than a page of a listing, and than one request deletes
+MANY_SECONDS = 300  # the longest wait for so many changes; on a busy Ceph they take over half a minute
 REFUSED = "may not do that"
 
 
@@ -40,17 +41,17 @@ class ConsoleSelectionTest(ObjectsCase):
         self.fill("key")
         self.show()
         self.delete_all("1,050 items")
-        self.outcome("good", "1,050 objects deleted")
+        self.outcome("good", "1,050 objects deleted", MANY_SECONDS)
         self.assertEqual(self.keys(), [])
         self.show(view="deleted")
         self.browser.click("Restore all 500")
-        self.outcome("good", "500 objects restored")
+        self.outcome("good", "500 objects restored", MANY_SECONDS)
         self.assertEqual(len(self.keys()), 500)
         self.browser.run(f"location.hash = '{self.address(view='settings', tab='delete')}'")
         self.browser.click("Empty it")
         self.browser.fill("Type large to confirm", "large")
         self.agree()
-        self.outcome("good", "deleted")
+        self.outcome("good", "deleted", MANY_SECONDS)
         self.assertEqual(self.versions(), [])
 
     def test_more_than_a_page_of_markers_is_restored(self):
@@ -64,7 +65,7 @@ class ConsoleSelectionTest(ObjectsCase):
         self.assertGreater(len(self.versions()), 1000)
         self.show(view="deleted")
         self.browser.click("Restore all 2")
-        self.outcome("good", "2 objects restored")
+        self.outcome("good", "2 objects restored", MANY_SECONDS)
         self.assertEqual(self.keys(), keys)
 
     def test_a_deletion_gets_past_a_page_of_refusals_and_counts_them(self):
@@ -75,7 +76,7 @@ class ConsoleSelectionTest(ObjectsCase):
         self.sign_in_refused({"Action": "s3:DeleteObject", "Resource": "arn:aws:s3:::*kept*"})
         self.show()
         self.delete_all("3 items")
-        self.outcome("error", "1,051 items could not be deleted")
+        self.outcome("error", "1,051 items could not be deleted", MANY_SECONDS)
         self.assertEqual([key for key in self.keys() if "kept" not in key], [])
         self.browser.see("2 items chosen")
 
