@@ -10,7 +10,8 @@ import unittest
 ROOT = pathlib.Path(__file__).resolve().parents[3]
 # Stands for a script's first step. It says whether a second script could begin then, and fails.
 PROBE = """#!/bin/bash
-if flock --nonblock "$FOLDER.lock" true; then echo free; else echo held; fi >>"$SEEN"
+flock --nonblock --conflict-exit-code 99 "$FOLDER.lock" true
+case $? in 0) echo free ;; 99) echo held ;; *) echo error ;; esac >>"$SEEN"
 exit 1
 """
 
