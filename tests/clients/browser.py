@@ -13,6 +13,7 @@ import time
 
 PROGRAM = shutil.which("chromium")
 WAIT_SECONDS = 30
+MANY_SECONDS = 300  # for hundreds of changes, which can take over half a minute on a busy Ceph
 # What a page is asked with. A control is named by its label, or by its text.
 HELPERS = """
 window.T = {

@@ -7,10 +7,10 @@ import json
 import unittest
 import zipfile
 
+from browser import MANY_SECONDS
 from console_objects_case import CHOOSE_ALL, PANEL_DELETE, ObjectsCase
 
 MANY = 1050  # more than a page of a listing, and than one request deletes
-MANY_SECONDS = 300  # the longest wait for so many changes; on a busy Ceph they take over half a minute
 REFUSED = "may not do that"
 
 

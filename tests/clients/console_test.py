@@ -11,7 +11,7 @@ import urllib.parse
 import urllib.request
 import zipfile
 
-from browser import PROGRAM, Browser
+from browser import MANY_SECONDS, PROGRAM, Browser
 from strata_server import ACCESS_KEY, SECRET_KEY, StrataServer, wait_for
 
 LARGE_BYTES = 6 << 30
@@ -71,7 +71,7 @@ class ConsoleTest(unittest.TestCase):
         for name in names:
             (self.files / name).write_text(f"this is {name}")
         self.browser.give_files("Files to upload", [str(self.files / name) for name in names])
-        wait_for(lambda: self.s3.list_objects_v2(Bucket="made-here")["KeyCount"] == 200, 60, "200 objects")
+        wait_for(lambda: self.s3.list_objects_v2(Bucket="made-here")["KeyCount"] == 200, MANY_SECONDS, "200 objects")
         got = self.s3.get_object(Bucket="made-here", Key="<b>=1+1.txt")["Body"].read()
         self.assertEqual(got, b"this is <b>=1+1.txt")
         self.browser.see("200 items")
