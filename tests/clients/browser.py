@@ -86,13 +86,16 @@ class Browser:
         text, _, self._unread = self._unread.partition(b"\0")
         return json.loads(text)
 
-    def call(self, method: str, **parameters: object) -> dict:
-        """One command of the protocol and its result."""
-        self._last += 1
-        command = {"id": self._last, "method": method, "params": parameters}
+    def _send(self, number: int, method: str, parameters: dict) -> None:
+        command = {"id": number, "method": method, "params": parameters}
         if self._session and not method.startswith(("Target.", "Browser.")):
             command["sessionId"] = self._session
         os.write(self._out, json.dumps(command).encode() + b"\0")
+
+    def call(self, method: str, **parameters: object) -> dict:
+        """One command of the protocol and its result."""
+        self._last += 1
+        self._send(self._last, method, parameters)
         deadline = time.monotonic() + 4 * WAIT_SECONDS
         while True:
             message = self._message(deadline)
@@ -107,6 +110,9 @@ class Browser:
         if event.get("method") == "Runtime.exceptionThrown":
             details = given["exceptionDetails"]
             self.problems.append(details.get("exception", {}).get("description", details["text"]))
+        elif event.get("method") == "Page.javascriptDialogOpening":  # until it is closed, the page answers nothing
+            self.problems.append(f"the page opened a dialog: {given['type']} {given['message']}")
+            self._send(0, "Page.handleJavaScriptDialog", {"accept": True})
 
     def run(self, script: str) -> object:
         """The value of an expression in the page; a promise is waited for."""
