@@ -187,7 +187,7 @@ class ConsoleQueuesTest(ConsoleCase):
         browser.click("Drop…")
         browser.click("Drop them")
         browser.see("2 events dropped")
-        # On Ceph another server may answer, and it learns of the drop at its next count.
+        # On Ceph another server may have dropped them. This one learns of it at its next count.
         wait_for(lambda: self.server.status()["events"]["waiting"] == 0, 30, "no event to wait")
 
     def test_a_user_can_do_only_what_the_policies_allow(self):
