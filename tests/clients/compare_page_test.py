@@ -49,6 +49,7 @@ class ComparePage(unittest.TestCase):
     def open(self, size: tuple[int, int] = (1280, 900), scheme: str = "light", media: str = "") -> Browser:
         browser = Browser(*size)
         self.addCleanup(browser.close)
+        self.addCleanup(lambda: self.assertEqual(browser.problems, [], "the page threw"))
         browser.call("Emulation.setEmulatedMedia", media=media,
                      features=[{"name": "prefers-color-scheme", "value": scheme}])
         browser.open(self.page)
