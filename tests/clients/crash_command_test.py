@@ -1,5 +1,6 @@
 """`strata crash-test` as its users run it. Every test ends with nothing mounted, attached or left in TMPDIR."""
 
+import contextlib
 import json
 import os
 import pathlib
@@ -38,8 +39,10 @@ class Runs(unittest.TestCase):
         self.addCleanup(self.nothing_is_left)
 
     def left_behind(self):
-        loops = [path.read_text() for path in pathlib.Path("/sys/block").glob("loop*/loop/backing_file")
-                 if path.exists()]
+        loops = []
+        for path in pathlib.Path("/sys/block").glob("loop*/loop/backing_file"):
+            with contextlib.suppress(OSError):  # it was detached meanwhile
+                loops.append(path.read_text())
         mounts = pathlib.Path("/proc/self/mounts").read_text().splitlines()
         return ([line for line in loops + mounts if str(self.folder) in line]
                 + [path for path in self.temporary.iterdir() if path.is_dir()])
