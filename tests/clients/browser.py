@@ -54,7 +54,7 @@ class Browser:
         os.close(from_browser)
         self._unread = b""
         self._last = 0
-        self.problems: list[str] = []  # exceptions and console errors of the page
+        self.problems: list[str] = []  # exceptions and dialogs of the page
         self._session = ""
         target = self.call("Target.createTarget", url="about:blank")["targetId"]
         self._session = self.call("Target.attachToTarget", targetId=target, flatten=True)["sessionId"]
