@@ -117,6 +117,13 @@ class Histories(unittest.TestCase):
                      "stop - done", "restore a done", "start abc/a killed 3", "start abc done", "serves a done"):
             replay.follow(line)
 
+    def test_a_drive_that_has_missed_a_refill_counts_only_when_it_is_filled_too(self):
+        replay = Replay(self, 4, 4)
+        for line in ("stop - done", "start ab done", "return c done", "resync - done", "stop - done", "start acd done",
+                     "write a refused", "resync - done", "write a done", "kill - done", "start abcd done",
+                     "serves a done"):
+            replay.follow(line)
+
     def test_the_program_does_what_the_model_does(self):
         printed = subprocess.run([BUILD / "protocol_histories", SAMPLES, str(seed_from())], capture_output=True,
                                  text=True, check=True, timeout=600).stdout

@@ -213,7 +213,8 @@ void Run::write_marker(Mask disks, Position position) {
   for_disks(disks, [&](int disk) {
     if (!step(disk)) return;
     append_entry(disk, position);
-    if (shape_.without != Without::kReceipts) world_.disks[disk].receipts = world_.server.receipts;
+    if (shape_.without != Without::kReceipts)
+      world_.disks[disk].receipts = static_cast<uint16_t>(world_.server.receipts);
   });
 }
 

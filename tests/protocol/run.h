@@ -74,7 +74,7 @@ enum class Fault : uint8_t {
   kNone,
   kFails,         // the drive fails at the step, which has no effect
   kFailsAfter,    // it fails, but what was written is there
-  kLogsAreShort,  // drives that lag must be compared in full
+  kLogsAreShort,  // they were trimmed, so drives that lag must be compared in full
 };
 
 struct Event {
@@ -105,6 +105,8 @@ class Run {
   bool carry_out();
   [[nodiscard]] const World& world() const noexcept { return world_; }
   [[nodiscard]] const std::vector<Cut>& cuts() const noexcept { return cuts_; }
+  // False if a real server may also act as with Fault::kLogsAreShort.
+  [[nodiscard]] bool is_certain() const noexcept { return is_certain_; }
   void skip_cuts() noexcept { keeps_cuts_ = false; }
   // The first promise that was broken; empty: none.
   [[nodiscard]] const std::string& violation() const noexcept { return violation_; }
@@ -149,6 +151,7 @@ class Run {
   void begin_epoch(Start& start);
   [[nodiscard]] bool recount(Start& start);
   [[nodiscard]] bool unite(Start& start);
+  [[nodiscard]] bool logs_reach(const Start& start, int target);
   void bring_up(Start& start);
   void catch_up(const Start& start, int disk, Position at_least);
 
@@ -158,6 +161,7 @@ class Run {
   [[nodiscard]] bool change(store::local::Proposal proposal);
   [[nodiscard]] bool begin(store::local::Proposal proposal);
   void fill(int disk, const std::vector<drive::MemberRecord>& list);
+  void end_fill(Mask disks);
   bool write(int number);
   void write_receipt();
   bool bring_back(int disk);
@@ -174,6 +178,7 @@ class Run {
   std::vector<Cut> cuts_;
   Mask failed_ = 0;  // in this event
   bool keeps_cuts_ = true;
+  bool is_certain_ = true;
   uint8_t steps_ = 0;
   uint8_t identities_written_ = 0;
   std::string violation_;

@@ -178,10 +178,10 @@ class Search {
     if (!may_kill) run.skip_cuts();
     // A real server does not hold its receipt back.
     const bool skips_receipt = world.server.owes_receipt != 0 && event.action != Action::kReceipt;
-    const bool repeatable =
-        edges_[current_].repeatable && event.fault == Fault::kNone && !skips_receipt;
-    Edge edge{
-        .parent = current_, .event = event, .done = run.carry_out(), .repeatable = repeatable};
+    const bool done = run.carry_out();
+    const bool repeatable = edges_[current_].repeatable && event.fault == Fault::kNone &&
+                            !skips_receipt && run.is_certain();
+    Edge edge{.parent = current_, .event = event, .done = done, .repeatable = repeatable};
     // From outside, a resync that cannot end looks like one that has not ended yet.
     if (event.action == Action::kResync && !edge.done) edge.repeatable = false;
     ++findings_.runs;
@@ -199,6 +199,10 @@ class Search {
       edge.identities = cut.identities;
       edge.repeatable = repeatable && cut.at_identity;
       add(killed, edge);
+    }
+    if (!run.is_certain() && event.fault == Fault::kNone) {
+      event.fault = Fault::kLogsAreShort;
+      follow(world, event);
     }
     return run.cuts();
   }

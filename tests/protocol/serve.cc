@@ -137,6 +137,15 @@ void Run::fill(int disk, const std::vector<drive::MemberRecord>& list) {
   set_writes(disk, writes, list);
 }
 
+// Sends the marker after which the filled disks count.
+void Run::end_fill(Mask disks) {
+  Server& server = world_.server;
+  const Position begun_at = server.last;
+  write_marker(server.in_service, ++server.last);
+  server.changed = 1;
+  for_disks(disks & server.in_service, [&](int disk) { world_.disks[disk].log_start = begun_at; });
+}
+
 bool Run::end_move() {
   Server& server = world_.server;
   const std::vector<drive::MemberRecord> next = record().next;
@@ -149,8 +158,7 @@ bool Run::end_move() {
   for_disks(gaining, [&](int disk) { fill(disk, next); });
   const bool joint = shape_.without != Without::kOldMajority;
   if (!are_there() || (joint && !may_change(begin_switch(record())))) return false;
-  write_marker(server.in_service, ++server.last);
-  server.changed = 1;
+  end_fill(gaining);
   for_disks(incoming, [&](int disk) { set_mark(disk, Mark::kNone); });
   if (!are_there() || (joint && !change(begin_switch(record())))) return false;
   server.counts_next = 1;
@@ -170,8 +178,7 @@ bool Run::resync() {
     if (!joined) return;
     fill(disk, record().members);
     if (!has(server.in_service, disk)) return;
-    write_marker(server.in_service, ++server.last);
-    server.changed = 1;
+    end_fill(bit(disk));
     set_mark(disk, Mark::kNone);
     server.joining &= ~bit(disk);
   });

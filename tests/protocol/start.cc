@@ -229,6 +229,7 @@ bool Run::unite(Start& start) {
   for_disks(disks, [&](int disk) {
     if (!has_all() || !step(disk)) return;
     world_.disks[disk].position = furthest;
+    world_.disks[disk].log_start = furthest;
     world_.disks[disk].mark = Mark::kNone;
   });
   start.older = 0;
@@ -262,7 +263,22 @@ void Run::catch_up(const Start& start, int disk, Position at_least) {
   target.logged = at_least == 0 ? (target.logged | gained) & writes : 0;
   target.ended &= target.logged;
   target.position = position;
+  if (at_least != 0) target.log_start = at_least;
   target.mark = Mark::kNone;
+}
+
+// Whether the log of each complete drive names all that the target may have missed.
+bool Run::logs_reach(const Start& start, int target) {
+  if (event_.fault == Fault::kLogsAreShort) return false;
+  Position log_start = 0;
+  for (size_t i = 0; i < start.logs.size(); ++i) {
+    if (start.logs[i].is_complete())
+      log_start = std::max(log_start, world_.disks[start.disks[i]].log_start);
+  }
+  // The program compares with the target's agreed point, which the model lacks. That is below the
+  // position unless the log ends with a start's last marker, so equal values may go either way.
+  if (log_start == world_.disks[target].position) is_certain_ = false;
+  return log_start <= world_.disks[target].position;
 }
 
 void Run::bring_up(Start& start) {
@@ -273,13 +289,21 @@ void Run::bring_up(Start& start) {
   }
   std::vector<size_t> lagging = lagging_members(start.logs);
   if (shape_.without == Without::kLaggardsFirst) std::ranges::sort(lagging);
+  std::vector<size_t> to_compare;
   for (const size_t i : lagging) {
     if (shape_.replicas == 1 || !recount(start)) return;
     if (!start.logs[i].is_complete()) continue;
+    if (logs_reach(start, start.disks[i])) {
+      catch_up(start, start.disks[i], 0);
+    } else {
+      to_compare.push_back(i);
+    }
+  }
+  for (const size_t i : to_compare) {
+    if (!recount(start)) return;
+    if (!start.logs[i].is_complete()) continue;
     const int disk = start.disks[i];
-    if (event_.fault != Fault::kLogsAreShort) {
-      catch_up(start, disk, 0);
-    } else if (can_do_without(start.logs, shape_.replicas, i)) {
+    if (can_do_without(start.logs, shape_.replicas, i)) {
       start.logs[i].filling = true;
       set_mark(disk, Mark::kFilling);
     } else {

@@ -22,6 +22,7 @@ using Mask = uint32_t;  // a bit for each disk, or for each write
   return (mask & bit(number)) != 0;
 }
 
+static_assert(kDisksMax * kWritesMax <= 16, "Disk::receipts has too few bits");
 // Says that the disk has the write, and that this was acknowledged.
 [[nodiscard]] constexpr Mask receipt_bit(int disk, int write) noexcept {
   return bit(disk * kWritesMax + write);
@@ -35,10 +36,11 @@ enum class Mark : uint16_t { kNone, kFilling, kFillingAtStart, kOlderCopy, kInde
 struct Disk {
   uint32_t identity = 0;  // in the IdentityPool; 0: the folder is empty
   Mask writes = 0;
-  Mask logged = 0;    // the writes that its log names
-  Mask ended = 0;     // of those, the ones with a later entry of the same epoch
-  Mask receipts = 0;  // of its last marker: see receipt_bit
+  Mask logged = 0;        // the writes that its log names
+  Mask ended = 0;         // of those, the ones with a later entry of the same epoch
+  uint16_t receipts = 0;  // of its last marker: see receipt_bit
   Position position = 0;
+  Position log_start = 0;  // its log is complete only after this
   Mark mark = Mark::kNone;
   friend bool operator==(const Disk&, const Disk&) = default;
 };
