@@ -42,6 +42,7 @@ enum class Without : uint8_t {
   kIncompleteCopy,  // an older copy that is named counts as complete
   kDrivesToName,    // a start goes on although only a union would keep everything
   kLastHolder,      // nobody asks how far an incomplete drive has got
+  kSkippedWrite,    // a start that only reads brings drives up without a true read quorum
 };
 
 struct Shape {

@@ -40,6 +40,7 @@ constexpr Budget kFailedWrite{.starts = 1, .writes = 2, .faults = 1};
 
 constexpr Budget kLoss{.starts = 2, .writes = 1, .outages = 1, .returns = 1, .losses = 1};
 constexpr Budget kKilledLoss{.starts = 2, .writes = 1, .faults = 1, .losses = 1};
+constexpr Budget kLossAndWrites{.starts = 2, .writes = 2, .losses = 1};
 constexpr Budget kTwoLosses{.starts = 3, .writes = 2, .losses = 2};
 constexpr Budget kLossInMove{.starts = 1, .writes = 1, .faults = 1, .commands = 1, .losses = 1};
 constexpr Budget kLossAndIndex{.starts = 2, .writes = 1, .lost_indexes = 1, .losses = 1};
@@ -86,6 +87,7 @@ constexpr auto kThemes =
                           {"failed_write", kFailedWrite, 3, 5},
                           {"loss", kLoss, 3, 4},
                           {"loss_killed", kKilledLoss, 3, 4},
+                          {"loss_after_two_writes", kLossAndWrites, 3, 5},
                           {"loss_twice", kTwoLosses, 2, 4},
                           {"loss_in_a_move", kLossInMove, 2, 3},
                           {"loss_and_lost_index", kLossAndIndex, 3, 5},
@@ -152,6 +154,7 @@ constexpr auto kMutants = std::to_array<Mutant>({
     {"incomplete_copy", {3, 2, 0, Without::kIncompleteCopy}, kCopyAndReturn, kStale},
     {"last_holder", {3, 3, 0, Without::kLastHolder}, kLoss, kStale},
     {"drives_to_name", {3, 3, 0, Without::kDrivesToName}, kKilledCopy, kStale},
+    {"skipped_write", {5, 4, 0, Without::kSkippedWrite}, kLossAndWrites, kStale},
 });
 
 class WithoutOneRule : public ::testing::TestWithParam<Mutant> {};

@@ -205,8 +205,10 @@ void Run::begin_epoch(Start& start) {
 bool Run::recount(Start& start) {
   while (knows_everything(start)) {
     if (start.unites || shape_.without == Without::kRecount ||
-        !is_branch_outdated(start.proposal.record, start.logs))
-      return true;
+        !is_branch_outdated(start.proposal.record, start.logs)) {
+      return start.mode != StartMode::kReadOnly || shape_.without == Without::kSkippedWrite ||
+             !may_skip_a_write(start.logs, shape_.replicas);
+    }
     start.proposal = keep_members(start.proposal.record);
     begin_epoch(start);
   }

@@ -284,7 +284,13 @@ Status Recovery::recount() {
     (void)begin_epoch();
     TRY(check_quorum());
   }
-  return {};
+  if (mode_ != StartMode::kReadOnly || !may_skip_a_write(logs(), placement_.replicas())) return {};
+  return Error(
+      Code::kIo,
+      fmt::format("{} is behind, and what it lacks may be only on drives that are lost or missing; "
+                  "bring the missing ones back, or, if they are gone for good, add "
+                  "`--accept-loss ID` for each: what only they have is lost{}",
+                  members_.all[lagging_members(logs()).front()].path, absent_drives()));
 }
 
 void Recovery::log_losses(Decision decision) const {

@@ -119,6 +119,13 @@ std::vector<size_t> lagging_members(LogStates logs) {
   return members;
 }
 
+bool may_skip_a_write(LogStates logs, size_t replicas) {
+  // If every drive holds everything, the one ahead has all writes up to its position.
+  if (replicas >= logs.size() || lagging_members(logs).empty()) return false;
+  const size_t complete = count_complete(logs);
+  return !is_read_quorum(complete, logs.size() - complete, replicas);
+}
+
 bool has_last_holder(LogStates logs, size_t replicas) {
   const size_t complete = count_complete(logs);
   if (replicas == 1 || count_lost(logs) == 0 ||
