@@ -289,7 +289,8 @@ Status Recovery::recount() {
       Code::kIo,
       fmt::format("{} is behind, and what it lacks may be only on drives that are lost or missing; "
                   "bring the missing ones back, or, if they are gone for good, add "
-                  "`--accept-loss ID` for each: what only they have is lost{}",
+                  "`--accept-loss ID` for each: what only they have is lost. "
+                  "Until then, a start without the drive that is behind may serve some reads{}",
                   members_.all[lagging_members(logs()).front()].path, absent_drives()));
 }
 

@@ -49,9 +49,8 @@ void distrust_empty_logs(std::span<LogState> logs, size_t replicas);
 // furthest behind is first: if it is an older copy, no other may be given up for it.
 [[nodiscard]] std::vector<size_t> lagging_members(LogStates logs);
 
-// Whether a member that is brought up could get past an acknowledged write without receiving it,
-// since only lost and absent drives have that. It would then count as having the write. A start
-// that cannot store its branch (branch.h) is refused then.
+// Whether catching up a member could skip an acknowledged write that only lost or absent drives
+// have. Only a stored branch (branch.h) would show that later, so a start without one is refused.
 [[nodiscard]] bool may_skip_a_write(LogStates logs, size_t replicas);
 
 // Whether an incomplete drive may have an acknowledged write that no complete one has, since it
