@@ -20,16 +20,18 @@ class LiveCopies(unittest.TestCase):
         shutil.rmtree(rig.server.folder / "backup" / drive)
         return shown
 
-    def count_log_entries(self, rig, drive):
-        return int(re.search(r"log.records\W+(\d+)", self.inspect(rig, drive))[1])
+    def has_receipt(self, rig, drive, key):
+        """Whether its log says that the key's write has ended. The server also makes changes of its own."""
+        log = self.inspect(rig, drive, "--table", "log", "--limit", "1000")
+        write = [entry for entry in log.split("log entry") if f"x00{key}" in entry][-1]
+        return max(map(int, re.findall(r"agreed +(\d+)", log))) >= int(re.search(r"sequence +(\d+)", write)[1])
 
     def test_the_last_write_of_an_idle_server_is_not_undone(self):
         rig = DriveRig(self, "abc", 3)
         self.assertTrue(rig.start("ab"))
         rig.back_up("a")
-        before = self.count_log_entries(rig, "b")
         keys = rig.put("key", 1)
-        wait_for(lambda: self.count_log_entries(rig, "b") >= before + 2, 60, "the write's receipt")
+        wait_for(lambda: self.has_receipt(rig, "b", keys[0]), 60, "the write's receipt")
         rig.server.kill()
         rig.restore("a")
         self.assertTrue(rig.start("ac"), rig.refusal)
