@@ -1,12 +1,15 @@
 """Processes that the bench starts: ended by their own id, never left behind, their cost measured."""
 
+import contextlib
 import ctypes
 import os
 import pathlib
 import signal
 import socket
 import subprocess
+import threading
 import time
+from collections.abc import Callable, Iterator
 
 from bench.common.stats import Sample
 
@@ -31,17 +34,40 @@ def _set_apart(death_signal):
     die_with_parent(death_signal)
 
 
+@contextlib.contextmanager
+def _uninterrupted(undo: Callable[[], None]) -> Iterator[None]:
+    """Holds Ctrl-C and SIGTERM back until the block has ended. If one then raises, `undo` is called."""
+    numbers = (signal.SIGINT, signal.SIGTERM) if threading.current_thread() is threading.main_thread() else ()
+    held: list[int] = []
+    handlers = {number: signal.signal(number, lambda came, _: held.append(came))
+                for number in numbers if callable(signal.getsignal(number))}
+    try:
+        yield
+    finally:
+        try:
+            for number, handler in handlers.items():
+                signal.signal(number, handler)
+            if held:
+                signal.raise_signal(held[0])
+        except BaseException:
+            undo()
+            raise
+
+
 class Child:
     """A process of ours. Ctrl-C reaches only the bench, which stops its children in order; they
     get death_signal when it is killed."""
 
     def __init__(self, arguments, log, environment=None, death_signal=signal.SIGKILL):
         self.log = pathlib.Path(log)
-        with open(self.log, "ab") as out:
+        started = contextlib.ExitStack()
+        # Popen forgets a process if it is interrupted while that starts.
+        with _uninterrupted(undo=started.close), open(self.log, "ab") as out:
             self.process = subprocess.Popen(
                 [str(a) for a in arguments], stdin=subprocess.DEVNULL, stdout=out, stderr=out,
                 env=environment, preexec_fn=lambda: _set_apart(death_signal))
-        self.pid = self.process.pid
+            started.callback(self.stop)
+            self.pid = self.process.pid
 
     def __enter__(self):
         return self

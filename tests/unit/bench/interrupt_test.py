@@ -1,4 +1,4 @@
-"""Ctrl-C on a bench that runs another: the inner one cleans up to its end, and there is no traceback."""
+"""Ctrl-C on a bench: an inner bench cleans up to its end, no child goes on, and there is no traceback."""
 
 import os
 import pathlib
@@ -18,6 +18,15 @@ OUTER = """import runpy, signal, sys
 signal.signal(signal.SIGINT, signal.default_int_handler)
 sys.executable, sys.argv[1:] = "./inner", ["peers"]
 runpy.run_module("bench.pages", run_name="__main__")"""
+# The child interrupts its parent between fork and exec.
+STARTING = """import os, signal
+from bench.common import command, processes
+command.catch_interrupts()
+processes.die_with_parent = lambda _: os.kill(os.getppid(), signal.SIGINT)
+try:
+    processes.Child(["sleep", "5"], os.devnull)
+except KeyboardInterrupt:
+    print("children:", open(f"/proc/self/task/{os.getpid()}/children").read().split())"""
 
 
 class Interrupt(unittest.TestCase):
@@ -28,6 +37,10 @@ class Interrupt(unittest.TestCase):
         run = subprocess.run([sys.executable, "-Bc", OUTER], cwd=folder, env=os.environ | {"PYTHONPATH": str(ROOT)},
                              capture_output=True, text=True, start_new_session=True, timeout=60)
         self.assertEqual((run.returncode, run.stderr, (folder / "cleaned").exists()), (130, "", True))
+
+    def test_a_child_that_was_just_starting_is_stopped(self):
+        run = subprocess.run([sys.executable, "-Bc", STARTING], cwd=ROOT, capture_output=True, text=True, timeout=60)
+        self.assertEqual((run.stdout, run.stderr), ("children: []\n", ""))
 
 
 if __name__ == "__main__":
