@@ -28,6 +28,12 @@ class FourCopiesOnFiveDrives(unittest.TestCase):
         self.assertTrue(self.start("abc", lost="de"), self.rig.refusal)
         self.assertEqual(self.rig.reads(self.keys), {200})
 
+    def test_a_start_without_the_drive_that_is_behind_costs_nothing(self):
+        if self.start("a", lost="de"):  # refused if the accounts do not belong on a
+            self.assertEqual(self.rig.reads(self.keys) - {200}, {503})
+        self.assertTrue(self.start("abcde"), self.rig.refusal)
+        self.assertEqual(self.rig.reads(self.keys), {200})
+
     def test_the_missing_drive_can_be_given_up_too(self):
         self.assertFalse(self.start("ab", lost="de"))
         self.assertTrue(self.start("ab", lost="cde"), self.rig.refusal)
