@@ -160,7 +160,9 @@ ReplicaSet::ReplicaSet(std::unique_ptr<drive::IndexCache> cache, std::unique_ptr
   orphans_ = std::make_unique<OrphanSweep>(*core_, clock, workers.orphan_age);
 }
 
-ReplicaSet::~ReplicaSet() = default;
+ReplicaSet::~ReplicaSet() {
+  if (notes_stop_) note_stop();
+}
 
 std::vector<worker::Job> ReplicaSet::workers() {
   return {{scrub_.get(), kScrubRate},

@@ -88,9 +88,11 @@ class ReplicaSet final : public Store {
   // Has the drives note which of their last changes succeeded. A start on an older copy of another
   // drive cannot undo those unnoticed then (protocol/branch.h). Any thread; it does not wait.
   void write_receipt();
-  // Call it when a server stops, after its last commit: a copy of a drive that was made while it
-  // served is then known to be older. May block. Nothing is lost without it.
+  // Call it after the last commit: a copy of a drive that was made while the store served is then
+  // known to be older. May block. Nothing is lost without it.
   void note_stop();
+  // Leaves note_stop() to the destructor, since the store's users may commit in their own.
+  void note_stop_at_close() noexcept { notes_stop_ = true; }
   // With relaxed durability, flushes the commits that have ended; fails if a drive fails meanwhile.
   // Not on a loop or the pool.
   [[nodiscard]] Status flush();
@@ -123,6 +125,7 @@ class ReplicaSet final : public Store {
   std::unique_ptr<ReturnMonitor> returns_;
   std::unique_ptr<DriveMonitor> receipts_;  // or null
   CommitCount commits_;
+  bool notes_stop_ = false;
 };
 
 }  // namespace strata::store::local
