@@ -127,8 +127,7 @@ void Server::stop(Deadline deadline) {
   services_.queues->stop();
   services_.blocks->stop(deadline);
   store::local::ReplicaSet* const drives = services_.objects->drives();
-  // A worker that hangs may be changing the members.
-  if (drives != nullptr && !options_.temporary && workers.ok()) drives->note_stop_at_close();
+  if (drives != nullptr && !options_.temporary) drives->note_stop_at_close();
   // Last, so that health and status respond while the others drain.
   endpoints_->stop_admin(deadline);
 }

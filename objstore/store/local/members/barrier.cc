@@ -111,7 +111,7 @@ void send_receipt(Core& core) {
   send_marker(core, view, instances);
 }
 
-Status flush_changes(Core& core) {
+Status flush_changes(Core& core, Duration wait) {
   const uint64_t last = core.order.last_change();
   if (core.durability == drive::Durability::kStrict ||
       core.order.wait_until_durable(last, Deadline::after(Duration::zero()))) {
@@ -121,7 +121,7 @@ Status flush_changes(Core& core) {
   const View& view = core.view();
   const std::vector<size_t> serving = core.serving();
   send_marker(core, view, serving);
-  if (!core.order.wait_until_durable(last, Deadline::after(kDriveWait))) {
+  if (!core.order.wait_until_durable(last, Deadline::after(wait))) {
     return Error(Code::kTimeout, "a drive takes very long to flush what was written");
   }
   for (const size_t instance : serving) TRY(core.drive(instance).health().check());

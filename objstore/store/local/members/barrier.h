@@ -28,7 +28,7 @@ inline constexpr Duration kDriveWait = std::chrono::seconds(30);
 void send_receipt(Core& core);
 
 // See ReplicaSet::flush.
-[[nodiscard]] Status flush_changes(Core& core);
+[[nodiscard]] Status flush_changes(Core& core, Duration wait);
 
 // Runs the function on the thread that writes the drive's index, between two groups of changes, and
 // waits for it. kIo when the drive is out of service, kTimeout when it takes too long: it may then

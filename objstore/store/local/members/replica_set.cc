@@ -230,13 +230,16 @@ void ReplicaSet::write_receipt() {
 }
 
 void ReplicaSet::note_stop() {
+  // A receipt names only flushed changes. One that waits for space must not hold up the stop.
+  constexpr Duration kFlushWait = std::chrono::seconds(2);
+  if (core_->replicas > 1) (void)flush_changes(*core_, kFlushWait);
   write_receipt();
   const MutexLock lock(resync_->members_mutex());
   resync_->generations().close();
 }
 
 Status ReplicaSet::flush() {
-  return flush_changes(*core_);
+  return flush_changes(*core_, kDriveWait);
 }
 
 void ReplicaSet::settle() {

@@ -91,7 +91,7 @@ class ReplicaSet final : public Store {
   // Call it after the last commit: a copy of a drive that was made while the store served is then
   // known to be older. May block. Nothing is lost without it.
   void note_stop();
-  // Leaves note_stop() to the destructor, since the store's users may commit in their own.
+  // Leaves note_stop() to the destructor, since the store's users may still commit in theirs.
   void note_stop_at_close() noexcept { notes_stop_ = true; }
   // With relaxed durability, flushes the commits that have ended; fails if a drive fails meanwhile.
   // Not on a loop or the pool.
