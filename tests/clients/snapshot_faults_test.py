@@ -250,5 +250,25 @@ class Faults(unittest.TestCase):
         self.wait_until_empty()
 
 
+class LostQueue(unittest.TestCase):
+    def test_a_killed_server_is_not_held_up_by_its_own_claims(self):
+        """A full disk can keep it from noting the place, so that its start does not clean up there."""
+        server = StrataServer(environment={"STRATA_VOLUMES": "db:2M"})
+        self.addCleanup(server.__exit__)
+        server.start()
+        s3 = server.boto3()
+        s3.create_bucket(Bucket="place")
+        server.run_verb("worker", "pause", "snapshot-gc")
+        server.run_verb("snapshot", "create", "db", "--name", "one", "--to", "s3://place")
+        server_id = (server.data / "server.id").read_text()
+        for key in (f"claims/collect-{server_id}-1", "claims/collect", f"claims/create-{server_id}-2"):
+            s3.put_object(Bucket="place", Key=key, Body=b"")
+        server.kill()
+        (server.data / "snapshot-gc").unlink()
+        server.start()
+        server.run_verb("snapshot", "restore", "one", "copy", "--from", "s3://place")
+        self.assertIn("were removed", server.run_verb("snapshot", "gc", "--from", "s3://place").stdout)
+
+
 if __name__ == "__main__":
     unittest.main()

@@ -44,10 +44,11 @@ class Repository {
  public:
   Repository(std::string location, std::unique_ptr<repository::RepositoryBackend> backend,
              std::string server_id, const io::Clock& clock,
-             std::shared_ptr<repository::ClaimSet> held = std::make_shared<repository::ClaimSet>())
+             std::shared_ptr<repository::ClaimSet> held = std::make_shared<repository::ClaimSet>(),
+             io::WallTime started = {})
       : name_(std::move(location)),
         store_(std::move(backend)),
-        claims_(store_.backend(), std::move(server_id), clock, std::move(held)),
+        claims_(store_.backend(), std::move(server_id), clock, std::move(held), started),
         fetcher_(store_) {}
 
   // The location, as recorded in a volume's files.

@@ -135,7 +135,7 @@ Result<Repository*> SnapshotService::repository(const std::string& location) {
   TRY_ASSIGN(auto made, deps_.make_backend(location));
   if (stopping_) made->stop();
   auto repository = std::make_unique<Repository>(location, std::move(made), deps_.server_id,
-                                                 deps_.clock, held_claims_);
+                                                 deps_.clock, held_claims_, started_);
   if (location == kOwnLocation && peers().shared()) repository->claims().share_with(peers());
   return repositories_.emplace(location, std::move(repository)).first->second.get();
 }

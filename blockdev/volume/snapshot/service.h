@@ -248,6 +248,7 @@ class SnapshotService final : public volume::VolumeHooks {
   OpenVolumes open_;
   const std::shared_ptr<repository::ClaimSet> held_claims_ =
       std::make_shared<repository::ClaimSet>();
+  const io::WallTime started_ = deps_.clock.wall_now();
   CollectQueue queue_;
   Mutex mutex_;
   bool stopping_ GUARDED_BY(mutex_) = false;

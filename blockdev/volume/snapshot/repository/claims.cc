@@ -61,6 +61,15 @@ bool Claims::stale(const BackendObject& claim) const {
   return now - claim.modified_ms > limit.count();
 }
 
+bool Claims::is_own_activity(const std::string& key) const {
+  return key.starts_with(create_key("")) ||
+         key.starts_with(fmt::format("{}-{}-", kCollectClaims, server_id_));
+}
+
+bool Claims::predates_start(const BackendObject& claim) const {
+  return is_own_activity(claim.key) && claim.modified_ms < started_.time_since_epoch().count();
+}
+
 bool Claims::remove_if_dead(const std::string& key) {
   if (peers_ == nullptr || !key.ends_with(kLockedSuffix)) return false;
   const Result<bool> alive = peers_->is_locked(key);
@@ -81,6 +90,7 @@ Result<Claims::Activity> Claims::activity(const std::string& own) {
   Activity out;
   for (const BackendObject& claim : claims) {
     if (claim.key == own || leftovers.contains(claim.key)) continue;
+    if (!held.contains(claim.key) && predates_start(claim)) continue;
     if (claim.key.starts_with(kCreateClaims)) {
       if (held.contains(claim.key) || !stale(claim)) out.creates = true;
     } else if (claim.key.starts_with(kCollectClaims) && !stale(claim)) {
@@ -212,13 +222,12 @@ Result<std::vector<std::string>> Claims::volumes() {
 
 Status Claims::clean(const IsNeeded& is_needed) {
   const std::string creates = create_key("");
-  const std::string collects = fmt::format("{}-{}-", kCollectClaims, server_id_);
   const std::string volumes = volume_key("");
   TRY_ASSIGN(const auto claims, list());
   const std::set<std::string> held = held_->keys();
   for (const BackendObject& claim : claims) {
     if (held.contains(claim.key)) continue;
-    bool mine = claim.key.starts_with(creates) || claim.key.starts_with(collects);
+    bool mine = is_own_activity(claim.key);
     if (claim.key.starts_with(volumes)) {
       const std::string id = claim.key.substr(volumes.size());
       const bool restoring = std::ranges::any_of(

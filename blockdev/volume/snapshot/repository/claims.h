@@ -14,7 +14,8 @@
 // Create and collect claims expire unless their server renews them. A volume claim never expires,
 // and only its server removes it. Nor does an upload claim, which any server can remove. Among the
 // servers of one store a dead collector is noticed sooner: its claim ends in ".locked", and counts
-// only while it holds the lock of that name.
+// only while it holds the lock of that name. A server ignores the create and collect claims that it
+// left before its start, since it may not know in which repositories to clean them up.
 //
 // Thread rule: from any thread; every call may block.
 #pragma once
@@ -70,13 +71,14 @@ class Claims {
  public:
   // server_id: hexadecimal digits, the same at every start of the server. held: the claims that
   // this process holds; one set for all its backends, since two URLs may name the same bucket.
-  // Backend and clock outlive this.
+  // started: when this process began to serve. Backend and clock outlive this.
   Claims(RepositoryBackend& backend, std::string server_id, const io::Clock& clock,
-         std::shared_ptr<ClaimSet> held = std::make_shared<ClaimSet>())
+         std::shared_ptr<ClaimSet> held = std::make_shared<ClaimSet>(), io::WallTime started = {})
       : backend_(backend),
         server_id_(std::move(server_id)),
         clock_(clock),
-        held_(std::move(held)) {}
+        held_(std::move(held)),
+        started_(started) {}
 
   // Call first, and only if no server outside `peers` uses the backend. `peers` outlives this.
   void share_with(worker::Peers& peers) noexcept { peers_ = &peers; }
@@ -124,6 +126,10 @@ class Claims {
   };
   [[nodiscard]] Result<std::vector<BackendObject>> list();
   [[nodiscard]] bool stale(const BackendObject& claim) const;
+  // Whether the key is that of a create or collect claim with this server's id.
+  [[nodiscard]] bool is_own_activity(const std::string& key) const;
+  // The time is checked too, so that a server on a copy of this data folder is still respected.
+  [[nodiscard]] bool predates_start(const BackendObject& claim) const;
   // Removes the claim if its collector has lost its lock. Returns whether the collector is dead.
   [[nodiscard]] bool remove_if_dead(const std::string& key);
   // The activity of other claim holders not known to be dead. own: the caller's claim, or empty.
@@ -137,6 +143,7 @@ class Claims {
   const std::string server_id_;
   const io::Clock& clock_;
   const std::shared_ptr<ClaimSet> held_;
+  const io::WallTime started_;
   worker::Peers* peers_ = nullptr;
   ClaimSet leftovers_;                // given up, and perhaps still in the backend
   std::atomic<bool> reached_{false};  // a claim has been written
