@@ -251,7 +251,7 @@ class Faults(unittest.TestCase):
 
 
 class LostQueue(unittest.TestCase):
-    def test_a_killed_server_is_not_held_up_by_its_own_claims(self):
+    def test_a_killed_server_is_not_held_up_by_its_own_collector(self):
         """A full disk can keep it from noting the place, so that its start does not clean up there."""
         server = StrataServer(environment={"STRATA_VOLUMES": "db:2M"})
         self.addCleanup(server.__exit__)
@@ -261,7 +261,7 @@ class LostQueue(unittest.TestCase):
         server.run_verb("worker", "pause", "snapshot-gc")
         server.run_verb("snapshot", "create", "db", "--name", "one", "--to", "s3://place")
         server_id = (server.data / "server.id").read_text()
-        for key in (f"claims/collect-{server_id}-1", "claims/collect", f"claims/create-{server_id}-2"):
+        for key in (f"claims/collect-{server_id}-1", "claims/collect"):
             s3.put_object(Bucket="place", Key=key, Body=b"")
         server.kill()
         (server.data / "snapshot-gc").unlink()

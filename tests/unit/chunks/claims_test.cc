@@ -8,6 +8,10 @@
 namespace strata::repository {
 namespace {
 
+bool can_create(Claims& claims) {
+  return claims.enter(claims.create_key("1"), {}, Deadline::after(Duration(0))).ok();
+}
+
 class ClaimsAfterRestart : public ::testing::Test {
  protected:
   // The claims of a process that starts a moment later.
@@ -15,9 +19,6 @@ class ClaimsAfterRestart : public ::testing::Test {
     clock_.advance(std::chrono::seconds(1));
     return std::make_unique<Claims>(place_, server_id, clock_, std::make_shared<ClaimSet>(),
                                     clock_.wall_now());
-  }
-  static bool can_create(Claims& claims) {
-    return claims.enter(claims.create_key("1"), {}, Deadline::after(Duration(0))).ok();
   }
 
   io::ManualClock clock_;
@@ -30,13 +31,13 @@ TEST_F(ClaimsAfterRestart, a_collection_that_was_cut_off_holds_up_only_other_ser
   EXPECT_TRUE(can_create(*start("aa")));
 }
 
-TEST_F(ClaimsAfterRestart, a_snapshot_that_was_cut_off_holds_up_only_other_servers) {
-  ASSERT_TRUE(can_create(*start("aa")));
-  EXPECT_FALSE(start("bb")->enter_collect().ok());
-  EXPECT_TRUE(start("aa")->enter_collect().ok());
+TEST_F(ClaimsAfterRestart, the_snapshot_of_a_server_with_the_same_id_holds_up_the_collector) {
+  const auto original = start("aa");
+  ASSERT_TRUE(can_create(*original));
+  EXPECT_FALSE(start("aa")->enter_collect().ok());
 }
 
-TEST_F(ClaimsAfterRestart, a_server_with_the_same_id_is_respected_once_it_renews_its_claim) {
+TEST_F(ClaimsAfterRestart, a_collector_with_the_same_id_counts_once_it_renews_its_claim) {
   const auto original = start("aa");
   CollectClaim collecting = original->enter_collect().value();
   const auto copy = start("aa");
@@ -47,11 +48,42 @@ TEST_F(ClaimsAfterRestart, a_server_with_the_same_id_is_respected_once_it_renews
 TEST_F(ClaimsAfterRestart, held_claims_count_although_the_repository_dates_them_before_the_start) {
   Claims claims(place_, "aa", clock_, std::make_shared<ClaimSet>(),
                 clock_.wall_now() + std::chrono::minutes(1));
-  const CollectClaim collecting = claims.enter_collect().value();
+  ASSERT_TRUE(claims.enter_collect().ok());
   EXPECT_FALSE(can_create(claims));
-  ASSERT_TRUE(claims.leave_collect(collecting).ok());
-  ASSERT_TRUE(can_create(claims));
-  EXPECT_FALSE(claims.enter_collect().ok());
+}
+
+class ClaimsWhereTheClockIsBehind : public ::testing::Test {
+ protected:
+  ClaimsWhereTheClockIsBehind() { servers_clock_.advance(2 * kClaimStale); }
+  void advance(std::chrono::minutes time) {
+    servers_clock_.advance(time);
+    place_clock_.advance(time);
+  }
+
+  io::ManualClock servers_clock_;
+  io::ManualClock place_clock_;
+  MemoryPlace place_{place_clock_};
+  Claims one_{place_, "aa", servers_clock_};
+  Claims other_{place_, "bb", servers_clock_};
+};
+
+TEST_F(ClaimsWhereTheClockIsBehind, a_snapshot_holds_up_the_collector_until_its_claim_expires) {
+  ASSERT_TRUE(can_create(one_));
+  EXPECT_FALSE(other_.enter_collect().ok());
+  advance(kClaimStale + std::chrono::minutes(1));
+  EXPECT_TRUE(other_.enter_collect().ok());
+}
+
+TEST_F(ClaimsWhereTheClockIsBehind, a_snapshot_waits_for_the_collector_until_its_claim_expires) {
+  ASSERT_TRUE(one_.enter_collect().ok());
+  EXPECT_FALSE(can_create(one_));
+  std::chrono::minutes waited{0};
+  const auto wait_a_minute = [&] {
+    advance(std::chrono::minutes(1));
+    return ++waited > kClaimStale;
+  };
+  EXPECT_TRUE(other_.enter(other_.create_key("1"), {}, Deadline::never(), {}, wait_a_minute).ok());
+  EXPECT_EQ(waited, kCollectStale + std::chrono::minutes(1));
 }
 
 }  // namespace

@@ -20,6 +20,16 @@ Error creates_first() {
   return {Code::kBusy, "a snapshot is being made; what is not needed is collected later"};
 }
 
+io::WallTime written_at(const BackendObject& claim) {
+  return io::WallTime(std::chrono::milliseconds(claim.modified_ms));
+}
+
+bool is_stale(const BackendObject& claim, io::WallTime now) {
+  if (claim.key.starts_with(kUploadClaims)) return false;
+  return now - written_at(claim) >
+         (claim.key.starts_with(kCollectClaims) ? kCollectStale : kClaimStale);
+}
+
 }  // namespace
 
 void ClaimSet::insert(const std::string& key) {
@@ -53,21 +63,12 @@ Result<std::vector<BackendObject>> Claims::list() {
   return backend_.list_all(std::string(kClaimsPrefix), kClaimsMax);
 }
 
-bool Claims::stale(const BackendObject& claim) const {
-  if (claim.key.starts_with(kUploadClaims)) return false;
-  const int64_t now = clock_.wall_now().time_since_epoch().count();
-  const std::chrono::milliseconds limit =
-      claim.key.starts_with(kCollectClaims) ? kCollectStale : kClaimStale;
-  return now - claim.modified_ms > limit.count();
-}
-
-bool Claims::is_own_activity(const std::string& key) const {
-  return key.starts_with(create_key("")) ||
-         key.starts_with(fmt::format("{}-{}-", kCollectClaims, server_id_));
+std::string Claims::collect_prefix() const {
+  return fmt::format("{}-{}-", kCollectClaims, server_id_);
 }
 
 bool Claims::predates_start(const BackendObject& claim) const {
-  return is_own_activity(claim.key) && claim.modified_ms < started_.time_since_epoch().count();
+  return claim.key.starts_with(collect_prefix()) && written_at(claim) < started_;
 }
 
 bool Claims::remove_if_dead(const std::string& key) {
@@ -78,12 +79,19 @@ bool Claims::remove_if_dead(const std::string& key) {
   return true;
 }
 
-Result<Claims::Activity> Claims::activity(const std::string& own) {
+Result<Claims::Activity> Claims::activity(const std::string& own, Duration own_age) {
   TRY_ASSIGN(const auto claims, list());
-  if (!own.empty() && std::ranges::find(claims, own, &BackendObject::key) == claims.end()) {
+  const auto listed = std::ranges::find(claims, own, &BackendObject::key);
+  if (!own.empty() && listed == claims.end()) {
     return Error(Code::kIo, fmt::format("{} does not list {}, which was just written: its listings "
                                         "are incomplete",
                                         backend_.name(), own));
+  }
+  // If the backend's clock is behind, live claims look old. The caller's own claim shows its time.
+  io::WallTime now = clock_.wall_now();
+  if (listed != claims.end()) {
+    now =
+        std::min(now, written_at(*listed) + std::chrono::floor<std::chrono::milliseconds>(own_age));
   }
   const std::set<std::string> held = held_->keys();
   const std::set<std::string> leftovers = leftovers_.keys();
@@ -92,8 +100,8 @@ Result<Claims::Activity> Claims::activity(const std::string& own) {
     if (claim.key == own || leftovers.contains(claim.key)) continue;
     if (!held.contains(claim.key) && predates_start(claim)) continue;
     if (claim.key.starts_with(kCreateClaims)) {
-      if (held.contains(claim.key) || !stale(claim)) out.creates = true;
-    } else if (claim.key.starts_with(kCollectClaims) && !stale(claim)) {
+      if (held.contains(claim.key) || !is_stale(claim, now)) out.creates = true;
+    } else if (claim.key.starts_with(kCollectClaims) && !is_stale(claim, now)) {
       if (remove_if_dead(claim.key)) continue;
       // Older releases write their id into kCollectClaims. If empty, it mirrors another claim.
       if (claim.key != kCollectClaims || claim.size_bytes > 0) out.collects = true;
@@ -115,8 +123,9 @@ Status Claims::take(const std::string& key, Bytes content) {
 Status Claims::enter(const std::string& key, Bytes content, Deadline deadline, Duration pause,
                      const std::function<bool()>& give_up) {
   TRY(take(key, content));
+  const SteadyTime taken = clock_.steady_now();
   for (;;) {
-    const Result<Activity> busy = activity(key);
+    const Result<Activity> busy = activity(key, clock_.steady_now() - taken);
     if (busy.ok() && !busy->collects) return {};
     if (give_up && give_up()) {
       (void)leave(key);
@@ -162,9 +171,8 @@ Result<CollectClaim> Claims::enter_collect() {
   for (const std::string& key : leftovers_.keys()) TRY(leave(key));
   // Check first, so that no claim is written during another create or collection.
   TRY(alone(""));
-  CollectClaim claim{
-      fmt::format("{}-{}-{:016x}", kCollectClaims, server_id_, SystemRandom().next_u64()),
-      clock_.steady_now()};
+  CollectClaim claim{fmt::format("{}{:016x}", collect_prefix(), SystemRandom().next_u64()),
+                     clock_.steady_now()};
   if (peers_ != nullptr) {
     if (auto lock = peers_->lock(claim.key + std::string(kLockedSuffix), {}); lock.ok()) {
       claim.key += kLockedSuffix;
@@ -227,7 +235,7 @@ Status Claims::clean(const IsNeeded& is_needed) {
   const std::set<std::string> held = held_->keys();
   for (const BackendObject& claim : claims) {
     if (held.contains(claim.key)) continue;
-    bool mine = is_own_activity(claim.key);
+    bool mine = claim.key.starts_with(creates) || claim.key.starts_with(collect_prefix());
     if (claim.key.starts_with(volumes)) {
       const std::string id = claim.key.substr(volumes.size());
       const bool restoring = std::ranges::any_of(

@@ -14,8 +14,9 @@
 // Create and collect claims expire unless their server renews them. A volume claim never expires,
 // and only its server removes it. Nor does an upload claim, which any server can remove. Among the
 // servers of one store a dead collector is noticed sooner: its claim ends in ".locked", and counts
-// only while it holds the lock of that name. A server ignores the create and collect claims that it
-// left before its start, since it may not know in which repositories to clean them up.
+// only while it holds the lock of that name. A server also ignores collect claims with its own id
+// from before its start, since it may not know in which repositories to clean them up. It must not
+// ignore such create claims: they are renewed rarely, and a copy of its data folder may hold them.
 //
 // Thread rule: from any thread; every call may block.
 #pragma once
@@ -71,7 +72,8 @@ class Claims {
  public:
   // server_id: hexadecimal digits, the same at every start of the server. held: the claims that
   // this process holds; one set for all its backends, since two URLs may name the same bucket.
-  // started: when this process began to serve. Backend and clock outlive this.
+  // started: the time of this process's start; by default no claim is older. Backend and clock
+  // outlive this.
   Claims(RepositoryBackend& backend, std::string server_id, const io::Clock& clock,
          std::shared_ptr<ClaimSet> held = std::make_shared<ClaimSet>(), io::WallTime started = {})
       : backend_(backend),
@@ -125,15 +127,14 @@ class Claims {
     bool collects = false;
   };
   [[nodiscard]] Result<std::vector<BackendObject>> list();
-  [[nodiscard]] bool stale(const BackendObject& claim) const;
-  // Whether the key is that of a create or collect claim with this server's id.
-  [[nodiscard]] bool is_own_activity(const std::string& key) const;
-  // The time is checked too, so that a server on a copy of this data folder is still respected.
+  [[nodiscard]] std::string collect_prefix() const;
+  // Whether it is a collect claim of this server's, and dated before the start of this process.
   [[nodiscard]] bool predates_start(const BackendObject& claim) const;
   // Removes the claim if its collector has lost its lock. Returns whether the collector is dead.
   [[nodiscard]] bool remove_if_dead(const std::string& key);
-  // The activity of other claim holders not known to be dead. own: the caller's claim, or empty.
-  [[nodiscard]] Result<Activity> activity(const std::string& own);
+  // The activity of other claim holders not known to be dead. own: the caller's claim, or empty;
+  // own_age: how long ago the caller wrote it.
+  [[nodiscard]] Result<Activity> activity(const std::string& own, Duration own_age = {});
   // kBusy if somebody else creates or collects.
   [[nodiscard]] Status alone(const std::string& own);
   // The first write of a claim.
