@@ -1,5 +1,6 @@
 """./dev check-release, with small parts in a repository of the test's own."""
 
+import contextlib
 import os
 import pathlib
 import re
@@ -166,6 +167,18 @@ class CheckRelease(unittest.TestCase):
             missing = [path for path in part.covers
                        if not (path.startswith(":!") or (ROOT / path).exists() or any(ROOT.glob(path)))]
             self.assertEqual(missing, [], part.name)
+
+    def test_a_part_that_covers_the_tests_ceph_cluster_covers_the_script_that_starts_it(self):
+        def outdated_by(file):
+            before = self.git("rev-parse", "HEAD").strip()
+            self.commit({file: "new"})
+            with contextlib.chdir(self.top):
+                return {part.name for part in self.own_parts().values() if part.changed_since(before)}
+
+        self.assertEqual(outdated_by("tools/mini_ceph.sh"), outdated_by("tests/ceph/ceph_cluster.py"))
+
+    def test_the_sanitizers_run_alone(self):
+        self.assertEqual([self.own_parts()[name].lane for name in ("asan", "tsan")], ["", ""])
 
     def test_a_part_that_names_single_modules_covers_those_that_they_import(self):
         shared = {file.stem: file for folder in ("clients", "ceph") for file in ROOT.glob(f"tests/{folder}/*.py")}
