@@ -2,6 +2,7 @@
 
 import os
 import pathlib
+import signal
 import tempfile
 import unittest
 import unittest.mock
@@ -26,13 +27,27 @@ def name_the_threads():
 
 @unittest.skipIf(missing_programs(), missing_programs())
 class ClusterStart(unittest.TestCase):
+    def setUp(self):
+        self.ceph = self.enterContext(CephCluster(auth="cephx"))
+        self.folder = pathlib.Path(self.enterContext(tempfile.TemporaryDirectory()))
+        (self.folder / "sitecustomize.py").write_text(SITECUSTOMIZE)
+        self.enterContext(unittest.mock.patch.dict(os.environ, PYTHONPATH=str(self.folder)))
+
+    def threads_at_exit(self):
+        return (self.folder / "threads").read_text().split()
+
     def test_no_thread_of_librados_runs_when_the_client_exits(self):
-        ceph = self.enterContext(CephCluster(auth="cephx"))
-        folder = pathlib.Path(self.enterContext(tempfile.TemporaryDirectory()))
-        (folder / "sitecustomize.py").write_text(SITECUSTOMIZE)
-        with unittest.mock.patch.dict(os.environ, PYTHONPATH=str(folder)):
-            ceph.start()
-        self.assertEqual((folder / "threads").read_text().split(), ["python3"])
+        self.ceph.start()
+        self.assertEqual(self.threads_at_exit(), ["python3"])
+
+    def test_a_monitor_that_does_not_answer_is_named_and_leaves_no_thread(self):
+        monitor = int(pathlib.Path(self.ceph.folder, "run/mon.a.pid").read_text())
+        os.kill(monitor, signal.SIGSTOP)
+        self.addCleanup(os.kill, monitor, signal.SIGCONT)
+        os.environ["WAIT"] = "0"
+        with self.assertRaisesRegex(RuntimeError, "cannot connect to the monitor"):
+            self.ceph.start()
+        self.assertEqual(self.threads_at_exit(), ["python3"])
 
 
 if __name__ == "__main__":
