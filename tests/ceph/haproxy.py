@@ -1,6 +1,7 @@
 """A real haproxy before two servers, with the `global` and `defaults` of docs/reference/ceph.md."""
 
 import collections
+import contextlib
 import csv
 import os
 import pathlib
@@ -18,8 +19,10 @@ PROGRAM = shutil.which("haproxy") or "/usr/sbin/haproxy"
 SEATS = ("first", "second")
 WITH_TLS = ("s3", "gcs", "azure", "gce")  # the admin port answers in the clear too
 SPELT = ("x-ms-meta-Case", "x-ms-meta-Team")  # Azure keeps the case of metadata; haproxy only of names it is told
+RELEASED_MAX = 64  # connections to the gate that are kept open
 
-# Each request waits until the test's process has closed a connection to its gate.
+# Each request waits until the test's process sends a line through its gate. haproxy then chooses a server for it
+# in the same step in which it closes that connection.
 GATE = """core.register_action("gate", {"http-req"}, function()
   local gate = core.tcp()
   gate:settimeout(300)
@@ -41,6 +44,7 @@ class Haproxy:
     def __init__(self, first, second, before_request, identity=""):
         self.folder = pathlib.Path(tempfile.mkdtemp(prefix="haproxy-"))
         self.gate = socket.create_server(str(self.folder / "gate"), family=socket.AF_UNIX, backlog=4096)
+        self.released = collections.deque()
         self.keeper = threading.Thread(target=self._keep_gate, args=(before_request,), daemon=True)
         self.keeper.start()
         ports = {wire: socket.create_server(("127.0.0.1", 0), backlog=4096) for wire in first}
@@ -82,8 +86,18 @@ class Haproxy:
                 request, _ = self.gate.accept()
             except OSError:  # close_gate()
                 return
-            with request:
-                before_request()
+            before_request()
+            with contextlib.suppress(OSError):  # its client has left
+                request.sendall(b"\n")
+            self.released.append(request)
+            self._await_released(but=RELEASED_MAX)
+
+    def _await_released(self, but=0):
+        """Until each request that was let through has its server, but for the latest ones."""
+        while len(self.released) > but:
+            with self.released.popleft() as request, contextlib.suppress(OSError):
+                request.settimeout(10)
+                request.recv(1)
 
     def _order(self, *orders):
         with socket.socket(socket.AF_UNIX) as line:
@@ -105,6 +119,7 @@ class Haproxy:
 
     def drain(self, seat, seconds):
         """Takes the server out. False, and it stays, if it still has a request after that time."""
+        self._await_released()  # or a whole burst of them goes to the other server
         self._order(f"set server admin/{seat} state drain")
         try:
             wait_for(lambda: self._sums("scur")[seat] == 0, seconds, "the requests to end")
@@ -124,6 +139,7 @@ class Haproxy:
         self.gate.shutdown(socket.SHUT_RDWR)
         self.keeper.join()
         self.gate.close()
+        self._await_released()
 
     def stop(self):
         self.process.kill()
