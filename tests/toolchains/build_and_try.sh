@@ -20,7 +20,8 @@ done
 export STRATA_DATA=$PWD/build/first-steps
 rm -rf "$STRATA_DATA"
 strata=build/release/strata
-$strata serve --s3 127.0.0.1:0 --admin off --nbd off --gcs off --azure off --gce off >build/first-steps.log 2>&1 &
+: >build/first-steps.log  # the server's own redirection may come after tail has looked
+$strata serve --s3 127.0.0.1:0 --admin off --nbd off --gcs off --azure off --gce off >>build/first-steps.log 2>&1 &
 server=$!
 trap 'kill $server; wait $server; rm -rf "$STRATA_DATA"' EXIT
 timeout 60 grep -q -m 1 server.ready <(tail -n +1 -f --pid=$server build/first-steps.log)
