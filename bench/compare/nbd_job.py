@@ -24,7 +24,8 @@ from typing import Any
 
 from bench.common import nbd_wire
 from bench.common.nbd_wire import FLUSH, READ, WRITE
-from bench.common.processes import BenchError, die_with_parent
+from bench.common.processes import BenchError
+from bench.compare import workers
 from bench.compare.own_fio.values import directions
 
 Options = dict[str, str]
@@ -185,7 +186,6 @@ class Client:
 
 
 def _process(options: Options, number: int, parent: Connection) -> None:
-    die_with_parent()  # multiprocessing ends its children only at an orderly exit
     try:
         with nbd_wire.Wire(*nbd_wire.parse_address(options["uri"])) as wire:
             client = Client(options, number, wire)
@@ -216,8 +216,7 @@ def run(sections: list[Options]) -> list[dict[str, Any]]:
     def start(options: Options, number: int) -> Connection:
         ours, theirs = multiprocessing.Pipe()
         with theirs:
-            multiprocessing.get_context("fork").Process(target=_process, args=(options, number, theirs),
-                                                        daemon=True).start()
+            workers.start(_process, options, number, theirs)
         return ours
     check(itertools.chain(*sections))
     pipes = [[start(options, number) for number in range(int(options["numjobs"]))] for options in sections]

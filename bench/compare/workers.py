@@ -3,10 +3,13 @@ stand for a client have in common."""
 
 import json
 import multiprocessing
+import os
 import pathlib
 import signal
 import sys
 import time
+from collections.abc import Callable
+from multiprocessing.process import BaseProcess
 
 from bench.common.processes import die_with_parent
 
@@ -17,19 +20,25 @@ def told(latencies, started, error):
             "cpu_seconds": time.process_time()}
 
 
-def _work_while_parent_lives(work, *arguments):
-    die_with_parent()  # multiprocessing ends its children only at an orderly exit
-    work(*arguments)
+def start(work: Callable[..., object], *arguments: object) -> BaseProcess:
+    """A process of `work` that ends with this one, even if this one is killed. daemon=True covers only an exit."""
+    parent = os.getpid()
+
+    def work_while_parent_lives() -> None:
+        die_with_parent()
+        if os.getppid() == parent:  # otherwise it ended first, and no signal will come
+            work(*arguments)
+    # Python 3.14's default would make it the child of a fork server.
+    worker = multiprocessing.get_context("fork").Process(target=work_while_parent_lives, daemon=True)
+    worker.start()
+    return worker
 
 
 def run(work, arguments, output, **more):
     """A process of `work` for each of the arguments, the queue being the last; OUTPUT gets what they told.
     The exit status: 1 if one of them failed."""
     results = multiprocessing.Queue()
-    workers = [multiprocessing.Process(target=_work_while_parent_lives, daemon=True, args=(work, *own, results))
-               for own in arguments]
-    for worker in workers:
-        worker.start()
+    workers = [start(work, *own, results) for own in arguments]
     signal.signal(signal.SIGTERM, lambda *_: sys.exit(1))  # an orderly exit ends the workers too
     answers = [results.get() for _ in workers]
     for worker in workers:

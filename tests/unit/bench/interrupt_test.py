@@ -1,7 +1,8 @@
-"""Ctrl-C on a bench: an inner bench cleans up to its end, no child goes on, and there is no traceback."""
+"""Ctrl-C or a kill of a bench: an inner bench cleans up to its end, no child goes on, and there is no traceback."""
 
 import os
 import pathlib
+import signal
 import subprocess
 import sys
 import tempfile
@@ -27,6 +28,16 @@ try:
     processes.Child(["sleep", "5"], os.devnull)
 except KeyboardInterrupt:
     print("children:", open(f"/proc/self/task/{os.getpid()}/children").read().split())"""
+# The first worker kills its parent right after the fork, and goes on only when that has ended.
+KILLED = """import os, signal
+from bench.compare import nbd_job, workers
+parent = os.getpid()
+def kill_parent():
+    os.kill(parent, signal.SIGKILL)
+    while os.getppid() == parent:
+        os.sched_yield()
+os.register_at_fork(after_in_child=kill_parent)
+"""
 
 
 class Interrupt(unittest.TestCase):
@@ -41,6 +52,14 @@ class Interrupt(unittest.TestCase):
     def test_a_child_that_was_just_starting_is_stopped(self):
         run = subprocess.run([sys.executable, "-Bc", STARTING], cwd=ROOT, capture_output=True, text=True, timeout=60)
         self.assertEqual((run.stdout, run.stderr), ("children: []\n", ""))
+
+    def test_a_worker_that_was_just_starting_does_no_work_after_a_kill(self):
+        for start in ("workers.run(lambda _: print('at work'), [()], os.devnull)",
+                      "nbd_job.run([{'numjobs': '1', 'uri': 'nbd+unix:///disk?socket=/dev/null'}])"):
+            with self.subTest(start):
+                run = subprocess.run([sys.executable, "-Bc", KILLED + start], cwd=ROOT, capture_output=True, text=True,
+                                     timeout=60)
+                self.assertEqual((run.returncode, run.stdout, run.stderr), (-signal.SIGKILL, "", ""))
 
 
 if __name__ == "__main__":
