@@ -12,7 +12,6 @@ import contextlib
 import http.client
 import itertools
 import mmap
-import multiprocessing
 import os
 import pathlib
 import random
@@ -104,7 +103,7 @@ class Timetable:
 
     def __init__(self, rate_per_second: float, seconds: float, start: Any) -> None:
         self.interval, self.seconds, self.start = 1 / rate_per_second, seconds, start
-        self.taken: Any = multiprocessing.Value("q", 0)
+        self.taken: Any = workers.FORK.Value("q", 0)
 
     def end(self) -> float:
         return float(self.start.value + self.seconds)
@@ -158,8 +157,8 @@ def client_bound(streams: list[Stream], clients: list[dict[str, Any]], seconds: 
 
 def main(path: str, output: str) -> int:
     job = read_json(pathlib.Path(path))
-    start = multiprocessing.Value("d", 0, lock=False)
-    ready = multiprocessing.Barrier(sum(stream["clients"] for stream in job["streams"]))
+    start = workers.FORK.Value("d", 0, lock=False)
+    ready = workers.FORK.Barrier(sum(stream["clients"] for stream in job["streams"]))
     clients = []
     for stream in job["streams"]:
         timetable = Timetable(stream["rate_per_second"], job["seconds"], start)

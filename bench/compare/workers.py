@@ -13,6 +13,9 @@ from multiprocessing.process import BaseProcess
 
 from bench.common.processes import die_with_parent
 
+# For the workers and all that they share. Python 3.14's default would make them children of a fork server.
+FORK = multiprocessing.get_context("fork")
+
 
 def told(latencies, started, error):
     """What a worker puts into its queue at its end."""
@@ -26,10 +29,9 @@ def start(work: Callable[..., object], *arguments: object) -> BaseProcess:
 
     def work_while_parent_lives() -> None:
         die_with_parent()
-        if os.getppid() == parent:  # otherwise it ended first, and no signal will come
+        if os.getppid() == parent:  # otherwise the parent ended first, and no signal will come
             work(*arguments)
-    # Python 3.14's default would make it the child of a fork server.
-    worker = multiprocessing.get_context("fork").Process(target=work_while_parent_lives, daemon=True)
+    worker = FORK.Process(target=work_while_parent_lives, daemon=True)
     worker.start()
     return worker
 
@@ -37,7 +39,7 @@ def start(work: Callable[..., object], *arguments: object) -> BaseProcess:
 def run(work, arguments, output, **more):
     """A process of `work` for each of the arguments, the queue being the last; OUTPUT gets what they told.
     The exit status: 1 if one of them failed."""
-    results = multiprocessing.Queue()
+    results = FORK.Queue()
     workers = [start(work, *own, results) for own in arguments]
     signal.signal(signal.SIGTERM, lambda *_: sys.exit(1))  # an orderly exit ends the workers too
     answers = [results.get() for _ in workers]
