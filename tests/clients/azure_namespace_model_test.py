@@ -112,8 +112,14 @@ class Model(Namespace):
         for name, data in blocks.items():
             self.expect("201", "PUT", path, {}, data, comp="block", blockid=name)
         listed = "".join(f"<Latest>{name}</Latest>" for name in blocks)
-        self.expect(self.tree.write(path, Node(b"".join(blocks.values()))) or "201", "PUT", path, {},
-                    f"<BlockList>{listed}</BlockList>".encode(), comp="blocklist")
+        error = self.tree.write(path, Node(b"".join(blocks.values())))
+        self.expect(error or "201", "PUT", path, {}, f"<BlockList>{listed}</BlockList>".encode(), comp="blocklist")
+        if error and blocks:
+            self.assertTrue(self.has_uncommitted_blocks(path), path)
+            self.refused_commits.add(path)
+
+    def has_uncommitted_blocks(self, path: str) -> bool:
+        return b"<Block>" in self.send("GET", path, comp="blocklist", blocklisttype="uncommitted").body
 
     def fail_to_write(self, path: str) -> None:
         self.expect("400 Md5Mismatch", "PUT", path, BLOCK_BLOB | {"x-ms-blob-content-md5": text64("x" * 16)}, b"data")
@@ -140,7 +146,10 @@ class Model(Namespace):
         node.data += more
 
     def delete_blob(self, path: str) -> None:
-        self.expect(self.tree.remove(path, "404 BlobNotFound", "409 DirectoryIsNotEmpty") or "202", "DELETE", path)
+        """Also deletes a blob that has only the blocks of a refused commit."""
+        has_blocks = path in self.refused_commits and self.has_uncommitted_blocks(path)
+        error = self.tree.remove(path, "" if has_blocks else "404 BlobNotFound", "409 DirectoryIsNotEmpty")
+        self.expect(error or "202", "DELETE", path)
 
     def delete_path(self, path: str) -> None:
         recursive = self.chance.choice(("true", "false"))
@@ -214,6 +223,7 @@ class Model(Namespace):
         self.chance = random.Random(seed)
         boxes = [self.new_container(), self.new_container()]
         self.tree = Tree({box: Node(None) for box in boxes})
+        self.refused_commits: set[str] = set()
         steps = [*[self.create, self.put_blob, self.rename, self.rename, self.list_in_pages] * 2, self.put_blocks,
                  self.fail_to_write, self.copy, self.append, self.delete_blob, self.delete_path, self.set_metadata,
                  self.set_access, self.set_access_below]
@@ -237,6 +247,18 @@ class Model(Namespace):
         first = seed_from()
         for seed in range(first, first + SEQUENCES):
             self.run_sequence(seed)
+
+    def test_a_delete_removes_the_blocks_of_a_refused_commit(self) -> None:
+        box = self.new_container()
+        path, name = f"{box}/file/below", text64("block")
+        self.expect("201", "PUT", f"{box}/file", BLOCK_BLOB, b"data")
+        self.expect("201", "PUT", path, {}, b"data", comp="block", blockid=name)
+        self.expect("409 PathConflict", "PUT", path, {}, f"<BlockList><Latest>{name}</Latest></BlockList>".encode(),
+                    comp="blocklist")
+        self.assertTrue(self.has_uncommitted_blocks(path))
+        self.expect("202", "DELETE", path)
+        self.assertFalse(self.has_uncommitted_blocks(path))
+        self.expect("404 BlobNotFound", "DELETE", path)
 
 
 if __name__ == "__main__":
