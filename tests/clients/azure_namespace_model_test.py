@@ -150,6 +150,8 @@ class Model(Namespace):
         has_blocks = path in self.refused_commits and self.has_uncommitted_blocks(path)
         error = self.tree.remove(path, "" if has_blocks else "404 BlobNotFound", "409 DirectoryIsNotEmpty")
         self.expect(error or "202", "DELETE", path)
+        if has_blocks and not error:
+            self.assertFalse(self.has_uncommitted_blocks(path), path)
 
     def delete_path(self, path: str) -> None:
         recursive = self.chance.choice(("true", "false"))
