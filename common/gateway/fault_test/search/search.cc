@@ -53,7 +53,12 @@ bool adjust_trial(TrialSpec& trial, const Trace& trace, bool was_adjusted) {
 }  // namespace
 
 Search::Search(SearchSettings settings) : settings_(std::move(settings)) {
-  baselines_ = settings_.two_copies ? std::vector<Baseline>{{1}, {2}} : std::vector<Baseline>(1);
+  if (settings_.two_copies) {
+    baselines_.push_back({.copy = 1});
+    baselines_.push_back({.copy = 2});
+  } else {
+    baselines_.emplace_back();
+  }
   report_.is_pytest = settings_.is_pytest;
   report_.again = settings_.again;
 }
