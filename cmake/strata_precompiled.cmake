@@ -9,7 +9,7 @@ function(strata_add_header_sum headers)
   set(includes "$<TARGET_PROPERTY:${headers},INCLUDE_DIRECTORIES>")
   set_target_properties(${headers} PROPERTIES CXX_COMPILER_LAUNCHER "")
   add_custom_command(OUTPUT ${header}.pch.sum DEPENDS $<TARGET_OBJECTS:${headers}> COMMAND_EXPAND_LISTS VERBATIM
-    COMMAND ${CMAKE_CXX_COMPILER} -std=c++20 -x c++ -w -E -P -dD "-I$<JOIN:${includes},;-I>" ${header}
+    COMMAND ${CMAKE_CXX_COMPILER} -std=c++${CMAKE_CXX_STANDARD} -x c++ -w -E -P -dD "-I$<JOIN:${includes},;-I>" ${header}
             -o ${header}.pch.sum)
   add_custom_target(${headers}_sum DEPENDS ${header}.pch.sum)
 endfunction()

@@ -31,37 +31,27 @@ inline constexpr uint64_t kMiB = 1024 * kKiB;
 inline constexpr uint64_t kGiB = 1024 * kMiB;
 inline constexpr uint64_t kTiB = 1024 * kGiB;
 
-namespace detail {
-template <typename T>
-[[nodiscard]] constexpr T swap_bytes(T value) noexcept {
-  if constexpr (sizeof(T) == 2) return static_cast<T>(__builtin_bswap16(value));
-  if constexpr (sizeof(T) == 4) return static_cast<T>(__builtin_bswap32(value));
-  if constexpr (sizeof(T) == 8) return static_cast<T>(__builtin_bswap64(value));
-  return value;
-}
-}  // namespace detail
-
 // Loads and stores of unsigned integers at any alignment; the caller has checked the bounds.
 template <typename T>
 [[nodiscard]] T load_big(const std::byte* from) noexcept {
   T value;
   std::memcpy(&value, from, sizeof value);
-  return std::endian::native == std::endian::little ? detail::swap_bytes(value) : value;
+  return std::endian::native == std::endian::little ? std::byteswap(value) : value;
 }
 template <typename T>
 [[nodiscard]] T load_little(const std::byte* from) noexcept {
   T value;
   std::memcpy(&value, from, sizeof value);
-  return std::endian::native == std::endian::big ? detail::swap_bytes(value) : value;
+  return std::endian::native == std::endian::big ? std::byteswap(value) : value;
 }
 template <typename T>
 void store_big(std::byte* to, T value) noexcept {
-  if constexpr (std::endian::native == std::endian::little) value = detail::swap_bytes(value);
+  if constexpr (std::endian::native == std::endian::little) value = std::byteswap(value);
   std::memcpy(to, &value, sizeof value);
 }
 template <typename T>
 void store_little(std::byte* to, T value) noexcept {
-  if constexpr (std::endian::native == std::endian::big) value = detail::swap_bytes(value);
+  if constexpr (std::endian::native == std::endian::big) value = std::byteswap(value);
   std::memcpy(to, &value, sizeof value);
 }
 

@@ -53,7 +53,7 @@ def check(bodies):
         build = pathlib.Path(folder, "build/lint")
         build.mkdir(parents=True)
         (build / "compile_commands.json").write_text(json.dumps(
-            [{"directory": folder, "file": str(source), "command": f"clang++-19 -std=c++20 '-I{ROOT}' -o out"}]))
+            [{"directory": folder, "file": str(source), "command": f"clang++-19 -std=c++23 '-I{ROOT}' -o out"}]))
         run = subprocess.run([sys.executable, ROOT / "tools/check_locks.py", build], cwd=folder, text=True,
                              capture_output=True, timeout=120)
     lines = re.findall(r"(?m)^common/subject\.cc:(\d+):\d+: error: .*-Wthread-safety", run.stdout)
