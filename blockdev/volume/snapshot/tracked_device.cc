@@ -21,6 +21,9 @@ Result<std::unique_ptr<TrackedDevice>> TrackedDevice::open(Parts parts) {
   return self;
 }
 
+TrackedDevice::TrackedDevice(std::unique_ptr<device::BlockDevice> image)
+    : image_(std::move(image)) {}
+
 TrackedDevice::~TrackedDevice() {
   if (on_close_) on_close_();
   slow_path_.reset();

@@ -101,7 +101,7 @@ class TrackedDevice final : public device::BlockDevice {
  private:
   friend class TrackedQueue;
   friend class SlowPath;
-  explicit TrackedDevice(std::unique_ptr<device::BlockDevice> image) : image_(std::move(image)) {}
+  explicit TrackedDevice(std::unique_ptr<device::BlockDevice> image);
 
   enum class WritePath : uint8_t { kOpen, kMarked, kSlowPath };
   // A writer calls this after incrementing its queue's count and before starting.
