@@ -3,8 +3,16 @@
 # shellcheck source=tools/conda.sh
 source "$(dirname "${BASH_SOURCE[0]}")/conda.sh"
 
-# ensure_packages sets these: the Python that has the installed modules, and CMake's toolchain file, if one is needed.
-python=/usr/bin/python3
+# The Python of .python-version, or else the system's. pyenv has a command even for a version that it has not selected.
+find_python() {
+  local file name
+  file=$(dirname "${BASH_SOURCE[0]}")/../.python-version
+  [ -f "$file" ] && name=python$(<"$file") &&
+    "$name" -I -c 'import ensurepip, os, sys; print(os.path.realpath(sys.executable))' 2>/dev/null || echo /usr/bin/python3
+}
+
+# ensure_packages may change these: the Python of the tools and clients, and CMake's toolchain file, if one is needed.
+python=$(find_python)
 toolchain=
 
 packages_build=(
@@ -35,7 +43,6 @@ packages_clients=(  # what ./dev env gives a terminal, beside the clients from P
 )
 packages_ceph=(ceph-mon ceph-osd ceph-mgr ceph-common librbd1 python3-rados fio haproxy nftables)  # a cluster on loopback
 packages_bench_ceph=(radosgw wrk)  # beside it
-packages_npm=(npm)
 packages_maven=(maven default-jdk-headless)
 packages_cert=(openssl)
 packages_lint=(clang-19 clang-tidy-19 clang-format-19)
@@ -72,7 +79,7 @@ packages_csi=(  # what the CSI driver's image is made of
 packages_packages=(podman runc uidmap podman-compose python3-yaml python3-boto3 file iproute2 qemu-utils)  # to try them
 
 # The groups that conda-forge's environment stands in for.
-conda_groups=(build test page clients compare cert npm unit_tests bench_fault_test)
+conda_groups=(build test page clients compare cert unit_tests bench_fault_test)
 
 as_root() {
   if [ "$(id -u)" = 0 ]; then "$@"; else sudo "$@"; fi

@@ -176,21 +176,23 @@ done
 if [ ${#quick[@]} -gt 0 ] && [ -z "${CI:-}" ]; then export STRATA_TEST_QUICK=1; fi
 [ ${#groups[@]} -eq 0 ] || quick=("${without_long[@]}" "${groups[@]}")
 
-# The clients from PyPI, in a folder of their own, made again whenever it differs from the pins.
+# The clients from PyPI, in a folder of their own, made again whenever the pins, the Python or its packages have changed.
+venv_stamp() { python_stamp "$1"; "$2/bin/python3" -I -m pip freeze 2>/dev/null || true; }
 ensure_venv() {
   local venv=$PWD/build/venv pins=tests/clients/requirements.txt extra
-  if [ "$("$venv/bin/python3" -I -m pip freeze 2>/dev/null | sort)" != "$(grep -v '^#' $pins | sort)" ]; then
+  if [ "$(venv_stamp $pins "$venv")" != "$(cat "$venv/stamp" 2>/dev/null)" ]; then
     echo "Installing the clients of $pins into build/venv"
     "$python" -m venv --clear "$venv"
     "$venv/bin/pip" install --quiet --disable-pip-version-check --no-deps --requirement $pins
+    venv_stamp $pins "$venv" >"$venv/stamp"
   fi
   for extra in aiobotocore moto; do
     pins=tests/clients/requirements-$extra.txt
-    [ "$(<$pins)" != "$(cat build/$extra/pins.txt 2>/dev/null)" ] || continue
+    [ "$(python_stamp $pins)" != "$(cat build/$extra/pins.txt 2>/dev/null)" ] || continue
     echo "Installing the clients of $pins into build/$extra"
     rm -rf build/$extra
     "$venv/bin/pip" install --quiet --disable-pip-version-check --no-deps --target build/$extra --requirement $pins
-    cp $pins build/$extra/pins.txt
+    python_stamp $pins >build/$extra/pins.txt
   done
 }
 
@@ -277,9 +279,6 @@ fi
 build_and_install all
 discover_tests
 if [ "$all" -gt 0 ]; then
-  # Debian's toolchains where the machine has none. Its Go and Rust are too old for the SDKs.
-  command -v npm >/dev/null || ensure_packages npm
-  command -v mvn >/dev/null || ensure_packages maven
   step build_sdk_clients tools/build_sdk_clients.sh
   export STRATA_TEST_LARGE=1
 fi

@@ -27,6 +27,7 @@ LIST = HERE / "releases.toml"
 SHARED = ("fio", "sdk", "coldsnap", "nginx", "aiobotocore", "moto")
 PACKAGE = "deploy/python/strata_storage"  # is under test like the program, so the old tests get today's
 DEBIANS_PYTHON = re.compile(r".*_old_boto3|csi|csi_.*")  # as in tests/clients/CMakeLists.txt
+SYSTEM_PYTHON = f"{sys.base_prefix if ROOT / 'build/conda' == pathlib.Path(sys.base_prefix) else '/usr'}/bin/python3"
 # Before e9414eb8, these failed if another test took a freed loop device, or if the machine was busy.
 ONCE_FRAGILE = {"device_volumes", "nbd_tools", "scarce"}
 SKIPPED = 77
@@ -58,7 +59,7 @@ def unpack(commit: str, folder: pathlib.Path) -> bool:
 
 def command_of(folder: pathlib.Path, name: str, methods: set[str] | None) -> list[str]:
     """For one file of tests, or these tests in it."""
-    python = f"{sys.base_prefix}/bin/python3" if DEBIANS_PYTHON.fullmatch(name) else sys.executable
+    python = SYSTEM_PYTHON if DEBIANS_PYTHON.fullmatch(name) else sys.executable
     return [python, str(ROOT / "tools/run_unittest.py"), str(folder / f"tests/clients/{name}_test.py"),
             *(f"-k*.{method}" for method in methods or ())]
 
