@@ -17,8 +17,8 @@ declare -A clients=(
   [rust]=cargo
   [example-go]=go [example-java]=mvn [example-node]=npm
   [coldsnap]="cargo coldsnap@0.12.0"
-  [csi-sanity]="go github.com/kubernetes-csi/csi-test/v5/cmd/csi-sanity@v5.6.0"
-  [gcsfuse]="go github.com/googlecloudplatform/gcsfuse/v3@v3.10.0"  # later ones need a Go above 1.26.8
+  [csi-sanity]="go github.com/kubernetes-csi/csi-test/v5/cmd/csi-sanity@v5.7.0"
+  [gcsfuse]="go github.com/googlecloudplatform/gcsfuse/v3@v3.13.0"
   [gcloud]="micromamba google-cloud-sdk==588.0.0"
   [terraform]="micromamba terraform==1.15.5"
   [terraform-provider-aws]="micromamba terraform-provider-aws==6.46.0"
