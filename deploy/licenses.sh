@@ -31,4 +31,8 @@ for file in "$@" "${compiled_in[@]}"; do package_of "$file"; done | sort -u | wh
   # shellcheck disable=SC2016 # dpkg-query's fields
   dpkg-query -W -f '${Package}: source ${source:Package}=${source:Version}\n' "$package" | head -n 1 >>"$folder/README"
 done
+for file in "$@"; do
+  [[ $file != *.so* || $file =~ ^(/usr)?/(lib|share)/ || -n $(package_of "$file") ]] ||
+    echo "${file##*/} is not this system's, so its licence is not included. Add it before you pass this on."
+done | sort -u | tee -a "$folder/README" >&2
 cp -L /usr/share/common-licenses/* "$folder/common/"

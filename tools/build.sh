@@ -38,6 +38,11 @@ build_folder() {
   if [ "$1" = test ]; then echo build/release; else echo "build/$1"; fi
 }
 
+# The system's own compiler, even if a newer one comes first on the PATH. CXX names another.
+system_compiler() {
+  if [ -z "${CXX:-}" ] && [ -x /usr/bin/g++ ]; then echo /usr/bin/g++; else echo "${CXX:-c++}"; fi
+}
+
 # is_configured PRESET: whether its folder is ready to build. Also false if CMake fails to refresh it, for example because
 # it was configured with the tests and GoogleTest has been removed since.
 is_configured() {
@@ -72,7 +77,7 @@ build_preset() {
 configure_and_build() {
   local preset=$1
   shift
-  local folder log made_with=
+  local folder log made_with='' environment=()
   folder=$(build_folder "$preset")
   # Objects of another compiler, or for other versions of the libraries, are of no use.
   [ -z "$toolchain" ] || made_with=$(<"$conda_prefix/stamp")
@@ -89,7 +94,9 @@ configure_and_build() {
   fi
   if ! is_configured "$preset"; then
     echo "Configuring $folder"
-    if ! cmake --preset "$preset" ${toolchain:+--toolchain "$toolchain"} >"$log" 2>&1; then
+    # Packages must run with the system's C++ library, which a newer compiler's programs cannot use.
+    [ "$preset" != package ] || environment=("CXX=$(system_compiler)")
+    if ! env "${environment[@]}" cmake --preset "$preset" ${toolchain:+--toolchain "$toolchain"} >"$log" 2>&1; then
       tail -n 30 "$log" >&2
       [ -n "$toolchain" ] || explain_other_sources >&2
       return 1

@@ -16,7 +16,8 @@ if [ ! -x "$folder/strata" ]; then
   rm -rf "$folder/source"
   mkdir -p "$folder/source"
   git archive "$commit" | tar -x -C "$folder/source"
-  (cd "$folder/source" && build_preset release strata) >&2
+  # A newer compiler warns of more, and warnings are errors.
+  (cd "$folder/source" && CXX=$(system_compiler) build_preset release strata) >&2
   mv "$folder/source/build/release/strata" "$folder/strata"
   rm -rf "$folder/source"
 fi

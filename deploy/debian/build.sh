@@ -8,6 +8,10 @@ target=$(realpath -m "${1:-build/packages}")
 ensure_packages build packaging
 preset=${STRATA_PRESET:-package}
 build_preset "$preset" strata
+if deploy/libraries.sh "build/$preset/strata" | grep -vE '^(/usr)?/lib' >&2; then
+  echo "build/$preset/strata needs the libraries above, which apt cannot install. Run this without STRATA_PRESET and CXX." >&2
+  exit 1
+fi
 version=$("build/$preset/strata" version | cut -d ' ' -f 2)
 architecture=$(dpkg --print-architecture)
 work=$(mktemp -d)
