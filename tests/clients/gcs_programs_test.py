@@ -29,7 +29,7 @@ class Programs(unittest.TestCase):
         address = "http://" + self.server.status()["listeners"]["gcs"]
         return address, os.environ | {"STORAGE_EMULATOR_HOST": address, "GCE_METADATA_HOST": "127.0.0.1:1"}
 
-    def run_client(self, name):
+    def run_client(self, name, ignored=()):
         folder = BUILT / name
         if not (folder / "ready").exists():
             self.skipTest(f"the client {name} is not built: tools/build_sdk_clients.sh {name}")
@@ -37,10 +37,14 @@ class Programs(unittest.TestCase):
         run = subprocess.run(COMMANDS[name], cwd=folder, env=environment, capture_output=True, text=True, timeout=120)
         self.assertEqual(run.returncode, 0, run.stderr[-3000:])
         self.assertEqual(run.stdout.strip().splitlines()[-1:], ["done"])
-        self.assertEqual(self.server.ignored_lines(), [])
+        lines = self.server.ignored_lines()
+        self.assertEqual(len(lines), len(ignored), lines)
+        for parameter in ignored:
+            self.assertIn(parameter, "".join(lines))
 
     def test_node(self):
-        self.run_client("google-js")
+        # deleteFiles() puts two options of its HTTP client into the query.
+        self.run_client("google-js", ignored=["query:responseType", "query:validateStatus"])
 
     def test_go(self):
         self.run_client("google-go")

@@ -1,8 +1,10 @@
 // What users of Google's library for Node do most, against the server of STORAGE_EMULATOR_HOST.
 import assert from "node:assert";
 import { Storage } from "@google-cloud/storage";
+import { PassThroughClient } from "google-auth-library";
 
-const storage = new Storage({ apiEndpoint: process.env.STORAGE_EMULATOR_HOST, projectId: "test" });
+const authClient = new PassThroughClient(); // else the library looks for a login
+const storage = new Storage({ apiEndpoint: process.env.STORAGE_EMULATOR_HOST, projectId: "test", authClient });
 const bucket = storage.bucket("node-client");
 await bucket.create();
 
