@@ -47,6 +47,9 @@ build_example_go() { go test -p "$jobs" -run '^$'; }
 build_example_mvn() { mvn -q -B test -Dgroups=no-such-tag; }
 build_example_npm() { node --check claim.test.mjs; }
 
+# mvn_has_java VERSION: that one or a later one.
+mvn_has_java() { [ "$(mvn -B --version | sed -n 's/^Java version: \([0-9]*\).*/\1/p')" -ge "$1" ]; }
+
 # install_client NAME: fails if the client was downloaded and does not build.
 install_client() {
   local name=$1 folder=$out/$1 log=$out/$1.log tool package pin
@@ -60,6 +63,10 @@ install_client() {
   rm -rf "$folder" "${out:?}/bin/$name"
   if ! command -v "$tool" >/dev/null; then
     echo "not available: $name: it needs $tool, which is not installed"
+    return 0
+  fi
+  if [ "$tool" = mvn ] && ! mvn_has_java "$(sed -n 's/.*<maven.compiler.release>\([0-9]*\)<.*/\1/p' "$sources/pom.xml")"; then
+    echo "not available: $name: it needs a newer Java than mvn uses; see $sources/pom.xml"
     return 0
   fi
   echo "Installing the client $name"
