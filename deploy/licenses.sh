@@ -11,13 +11,7 @@ if [ "$1" = --without-program ]; then
 fi
 folder=$1
 shift
-
-# dpkg knows a file under one of its paths, with or without /usr.
-package_of() {
-  local real
-  real=$(readlink -f "$1")
-  dpkg-query -S "$real" "${real#/usr}" 2>/dev/null | grep -v '^diversion' | sed 's/[:,].*//;q' || true
-}
+package_of=$(dirname "$(readlink -f "$0")")/package_of.sh
 
 mkdir -p "$folder/common"
 {
@@ -26,13 +20,17 @@ mkdir -p "$folder/common"
   echo "The texts that the licence files find in /usr/share/common-licenses are in common/ here."
   echo
 } >"$folder/README"
-for file in "$@" "${compiled_in[@]}"; do package_of "$file"; done | sort -u | while read -r package; do
+for file in "$@" "${compiled_in[@]}"; do
+  package=$("$package_of" "$file")
+  if [ -n "$package" ]; then
+    echo "$package"
+  elif [[ ${file##*/} == lib*.so* ]]; then
+    echo "${file##*/} is in no package of this system, so its licence is missing. Add it before you pass this on." |
+      tee -a "$folder/README" >&2
+  fi
+done | sort -u | while read -r package; do
   cp "/usr/share/doc/$package/copyright" "$folder/$package.txt"
   # shellcheck disable=SC2016 # dpkg-query's fields
   dpkg-query -W -f '${Package}: source ${source:Package}=${source:Version}\n' "$package" | head -n 1 >>"$folder/README"
 done
-for file in "$@"; do
-  [[ $file != *.so* || $file =~ ^(/usr)?/(lib|share)/ || -n $(package_of "$file") ]] ||
-    echo "${file##*/} is not this system's, so its licence is not included. Add it before you pass this on."
-done | sort -u | tee -a "$folder/README" >&2
 cp -L /usr/share/common-licenses/* "$folder/common/"

@@ -3,7 +3,7 @@
 # too), the dynamic linker, a user of id 1000 and an empty /data that belongs to it.
 set -euo pipefail
 program=$1 root=$2
-mkdir -p "$root"/{usr/bin,usr/lib,etc,tmp,data,run}
+mkdir -p "$root"/{usr/bin,etc,tmp,data,run}
 install -m 755 "$program" "$root/usr/bin/strata"
 strip "$root/usr/bin/strata"
 deploy=$(dirname "$(readlink -f "$0")")/..
@@ -13,13 +13,10 @@ if [ ${#ceph[@]} -ne 2 ]; then
   echo "The image needs Ceph's libraries: apt-get install librados2 librbd1" >&2
   exit 1
 fi
-mapfile -t libraries < <(printf '%s\n' "${ceph[@]}" && "$deploy/libraries.sh" "$program" "${ceph[@]}")
-for library in "${libraries[@]}"; do
-  install -D -m 755 "$(readlink -f "$library")" "$root$library"
-  # The image has no ld.so.cache that could name another folder.
-  [[ $library =~ ^(/usr)?/lib ]] || ln -sfr "$root$library" "$root/usr/lib/"
-done
-"$deploy/licenses.sh" "$root/usr/share/doc/strata/licenses" "${libraries[@]}"
+for library in "${ceph[@]}"; do install -D -m 755 "$library" "$root$library"; done
+needed=$("$deploy/container/add_libraries.sh" "$root" "$program" "${ceph[@]}")
+mapfile -t libraries <<<"$needed"
+"$deploy/licenses.sh" "$root/usr/share/doc/strata/licenses" "${ceph[@]}" "${libraries[@]}"
 install -m 644 "$deploy/../LICENSE" "$root/usr/share/doc/strata/"
 # For snapshots at an https:// endpoint.
 install -D -m 644 /etc/ssl/certs/ca-certificates.crt "$root/etc/ssl/certs/ca-certificates.crt"

@@ -8,10 +8,11 @@ target=$(realpath -m "${1:-build/packages}")
 ensure_packages build packaging
 preset=${STRATA_PRESET:-package}
 build_preset "$preset" strata
-if deploy/libraries.sh "build/$preset/strata" | grep -vE '^(/usr)?/lib' >&2; then
-  echo "build/$preset/strata needs the libraries above, which apt cannot install. Run this without STRATA_PRESET and CXX." >&2
+while read -r _ file; do
+  [ -z "$(deploy/package_of.sh "$file")" ] || continue
+  echo "build/$preset/strata needs $file, which is in no Debian package. Build it without STRATA_PRESET and CXX." >&2
   exit 1
-fi
+done < <(deploy/libraries.sh "build/$preset/strata")
 version=$("build/$preset/strata" version | cut -d ' ' -f 2)
 architecture=$(dpkg --print-architecture)
 work=$(mktemp -d)
@@ -29,7 +30,8 @@ mkdir -p "$root/DEBIAN" "$work/debian"
 install -m 755 -t "$root/DEBIAN" deploy/debian/postinst deploy/debian/prerm deploy/debian/postrm
 echo /etc/strata/strata.toml >"$root/DEBIAN/conffiles"
 printf 'Source: strata\n\nPackage: strata\nArchitecture: any\n' >"$work/debian/control" # dpkg-shlibdeps wants one
-depends=$(cd "$work" && dpkg-shlibdeps -O root/usr/bin/strata root/usr/lib/strata/fio 2>/dev/null | sed 's/^shlibs:Depends=//')
+depends=$(cd "$work" && dpkg-shlibdeps --warnings=0 -l"/usr/lib/$(dpkg-architecture -qDEB_HOST_MULTIARCH)" \
+  -O root/usr/bin/strata root/usr/lib/strata/fio | sed 's/^shlibs:Depends=//')
 cat >"$root/DEBIAN/control" <<TEXT
 Package: strata
 Version: $version

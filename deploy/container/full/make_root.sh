@@ -34,7 +34,7 @@ for name in minio azurite azurite-blob fake-gcs-server; do
 done
 
 mapfile -t linked < <(find "$root/usr" -type f \( -name '*.so' -o -path '*/usr/bin/*' -o -name fio \))
-mapfile -t libraries < <(deploy/libraries.sh "${linked[@]}")
-for library in "${libraries[@]}"; do install -D -m 755 "$(readlink -f "$library")" "$root$library"; done
+needed=$(deploy/container/add_libraries.sh "$root" "${linked[@]}")
+mapfile -t libraries <<<"$needed"
 deploy/licenses.sh "$root/usr/share/doc/strata/licenses" "${libraries[@]}" "${programs[@]}" /usr/bin/python3 \
   "${aws_clients[@]}"

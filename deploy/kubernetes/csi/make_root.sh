@@ -36,13 +36,12 @@ rm -rf "$root/usr/lib/strata-csi/strata_csi/__pycache__"
 protoc --python_out="$root/usr/lib/strata-csi" csi.proto
 
 mapfile -t linked < <(find "$root/usr" -type f \( -name '*.so*' -o -path '*/usr/bin/*' \))
-needed=$(../../libraries.sh "${linked[@]}")
+needed=$(../../container/add_libraries.sh "$root" "${linked[@]}")
 mapfile -t libraries <<<"$needed"
-for library in "${libraries[@]}"; do install -D -m 755 "$(readlink -f "$library")" "$root$library"; done
 ../../licenses.sh --without-program "$root/usr/share/doc/strata/licenses" "${licensed[@]}" "${libraries[@]}"
 install -m 644 ../../../LICENSE "$root/usr/share/doc/strata/"
 # Compiled once here: containers start with a root that they cannot write to.
-python3 -m compileall -q --invalidation-mode unchecked-hash -s "$root" -p / "$root/usr/lib"
+/usr/bin/python3 -m compileall -q --invalidation-mode unchecked-hash -s "$root" -p / "$root/usr/lib"
 cp /etc/mke2fs.conf "$root/etc/"
 install -D -m 644 /etc/ssl/certs/ca-certificates.crt "$root/etc/ssl/certs/ca-certificates.crt"
 echo 'hosts: files dns' >"$root/etc/nsswitch.conf"
