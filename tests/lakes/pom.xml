@@ -23,7 +23,7 @@
     <dependency>
       <groupId>com.google.cloud.bigdataoss</groupId>
       <artifactId>gcs-connector</artifactId>
-      <version>4.0.9</version>
+      <version>4.0.4</version>
       <classifier>shaded</classifier>
       <exclusions>
         <exclusion>
