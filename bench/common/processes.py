@@ -2,6 +2,7 @@
 
 import contextlib
 import ctypes
+import functools
 import os
 import pathlib
 import signal
@@ -25,13 +26,17 @@ class BenchError(Exception):
     """An expected failure; the message says what to do."""
 
 
-def die_with_parent(number: int = signal.SIGKILL) -> None:
+def die_with_parent(parent: int, number: int = signal.SIGKILL) -> None:
+    """For a new process, which gets the signal when `parent` ends. If that has ended since the fork, no signal would
+    come, so the process ends here."""
     _libc.prctl(PR_SET_PDEATHSIG, number)
+    if os.getppid() != parent:
+        os._exit(1)
 
 
-def _set_apart(death_signal):
+def _set_apart(parent: int, death_signal: int) -> None:
     os.setpgid(0, 0)  # Popen's process_group needs Python 3.11
-    die_with_parent(death_signal)
+    die_with_parent(parent, death_signal)
 
 
 @contextlib.contextmanager
@@ -65,7 +70,7 @@ class Child:
         with _uninterrupted(undo=started.close), open(self.log, "ab") as out:
             self.process = subprocess.Popen(
                 [str(a) for a in arguments], stdin=subprocess.DEVNULL, stdout=out, stderr=out,
-                env=environment, preexec_fn=lambda: _set_apart(death_signal))
+                env=environment, preexec_fn=functools.partial(_set_apart, os.getpid(), death_signal))
             started.callback(self.stop)
             self.pid = self.process.pid
 

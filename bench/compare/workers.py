@@ -28,9 +28,8 @@ def start(work: Callable[..., object], *arguments: object) -> BaseProcess:
     parent = os.getpid()
 
     def work_while_parent_lives() -> None:
-        die_with_parent()
-        if os.getppid() == parent:  # otherwise the parent ended first, and no signal will come
-            work(*arguments)
+        die_with_parent(parent)
+        work(*arguments)
     worker = FORK.Process(target=work_while_parent_lives, daemon=True)
     worker.start()
     return worker

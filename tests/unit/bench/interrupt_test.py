@@ -23,13 +23,14 @@ runpy.run_module("bench.pages", run_name="__main__")"""
 STARTING = """import os, signal
 from bench.common import command, processes
 command.catch_interrupts()
-processes.die_with_parent = lambda _: os.kill(os.getppid(), signal.SIGINT)
+processes.die_with_parent = lambda *_: os.kill(os.getppid(), signal.SIGINT)
 try:
     processes.Child(["sleep", "5"], os.devnull)
 except KeyboardInterrupt:
     print("children:", open(f"/proc/self/task/{os.getpid()}/children").read().split())"""
-# The first worker kills its parent right after the fork, and goes on only when that has ended.
+# The first child kills its parent right after the fork, and goes on only when that has ended.
 KILLED = """import os, signal
+from bench.common import processes
 from bench.compare import nbd_job, workers
 parent = os.getpid()
 def kill_parent():
@@ -60,6 +61,12 @@ class Interrupt(unittest.TestCase):
                 run = subprocess.run([sys.executable, "-Bc", KILLED + start], cwd=ROOT, capture_output=True, text=True,
                                      timeout=60)
                 self.assertEqual((run.returncode, run.stdout, run.stderr), (-signal.SIGKILL, "", ""))
+
+    def test_a_program_that_was_just_starting_does_not_run_after_a_kill(self):
+        start = "processes.Child(['echo', 'at work'], '/dev/stdout')"
+        run = subprocess.run([sys.executable, "-Bc", KILLED + start], cwd=ROOT, capture_output=True, text=True,
+                             timeout=60)
+        self.assertEqual((run.returncode, run.stdout, run.stderr), (-signal.SIGKILL, "", ""))
 
 
 if __name__ == "__main__":
