@@ -47,8 +47,18 @@ build_example_go() { go test -p "$jobs" -run '^$'; }
 build_example_mvn() { mvn -q -B test -Dgroups=no-such-tag; }
 build_example_npm() { node --check claim.test.mjs; }
 
-# mvn_has_java VERSION: that one or a later one.
-mvn_has_java() { [ "$(mvn -B --version | sed -n 's/^Java version: \([0-9]*\).*/\1/p')" -ge "$1" ]; }
+# is_at_least VERSION WANTED
+is_at_least() { printf '%s\n' "$2" "$1" | sort --version-sort --check=quiet; }
+
+# mvn_fits POM: whether Maven and its Java are as new as the project requires.
+mvn_fits() {
+  local about java maven
+  about=$(mvn -B --version)
+  java=$(sed -n 's/.*<maven.compiler.release>\([0-9]*\)<.*/\1/p' "$1")
+  maven=$(sed -n '/<requireMavenVersion>/,/<\/requireMavenVersion>/s/.*<version>\([0-9.]*\)<.*/\1/p' "$1")
+  is_at_least "$(sed -n 's/^Java version: \([0-9]*\).*/\1/p' <<<"$about")" "$java" &&
+    is_at_least "$(sed -n 's/.*Apache Maven \([0-9.]*\).*/\1/p' <<<"$about")" "$maven"
+}
 
 # install_client NAME: fails if the client was downloaded and does not build.
 install_client() {
@@ -65,8 +75,8 @@ install_client() {
     echo "not available: $name: it needs $tool, which is not installed"
     return 0
   fi
-  if [ "$tool" = mvn ] && ! mvn_has_java "$(sed -n 's/.*<maven.compiler.release>\([0-9]*\)<.*/\1/p' "$sources/pom.xml")"; then
-    echo "not available: $name: it needs a newer Java than mvn uses; see $sources/pom.xml"
+  if [ "$tool" = mvn ] && ! mvn_fits "$sources/pom.xml"; then
+    echo "not available: $name: it needs a newer Maven or Java; see $sources/pom.xml"
     return 0
   fi
   echo "Installing the client $name"
