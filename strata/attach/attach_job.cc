@@ -20,6 +20,7 @@
 #include "strata/attach/helper_process.h"
 #include "strata/base/comparison_package.h"
 #include "strata/base/control_client.h"
+#include "strata/base/terminal.h"
 
 namespace strata::app {
 namespace {
@@ -193,7 +194,7 @@ Status AttachJob::connect_nbd(host::Attachment& attachment, const NbdAddress& se
 std::string AttachJob::log_end() const {
   io::PosixFileSystem files;
   const auto text = io::read_file(files, store_.log_path(volume_), 64 * kKiB);
-  return text.ok() && !text->empty() ? to_string(*text) : "it said nothing";
+  return text.ok() && !text->empty() ? last_message(to_string(*text)) : "it said nothing";
 }
 
 }  // namespace strata::app
