@@ -4,15 +4,12 @@
 
 #include <fcntl.h>
 #include <fmt/format.h>
-#include <linux/capability.h>
 #include <poll.h>
 #include <sys/mount.h>
 #include <sys/socket.h>
 #include <sys/stat.h>
-#include <sys/syscall.h>
 #include <sys/un.h>
 
-#include <array>
 #include <cerrno>
 #include <cstdlib>
 #include <fstream>
@@ -23,6 +20,7 @@
 #include "blockdev/export/host/command.h"
 #include "blockdev/export/host/device_use.h"
 #include "blockdev/export/host/fuse_file.h"
+#include "blockdev/export/host/own_rights.h"
 #include "common/base/thread.h"
 
 namespace strata::crash_test {
@@ -71,22 +69,6 @@ bool may_have_mounts(const std::string& folder) {
     if (line.find(name) != std::string::npos) return true;
   }
   return !mounts.eof();
-}
-
-bool has_mount_capability() {
-  __user_cap_header_struct header{.version = _LINUX_CAPABILITY_VERSION_3, .pid = 0};
-  std::array<__user_cap_data_struct, _LINUX_CAPABILITY_U32S_3> sets{};
-  return syscall(SYS_capget, &header, sets.data()) != 0 ||
-         (sets[0].effective & (1U << CAP_SYS_ADMIN)) != 0;
-}
-
-// Only the host's namespace maps all user IDs.
-bool is_in_user_namespace() {
-  std::ifstream map("/proc/self/uid_map");
-  uint64_t inside = 0;
-  uint64_t outside = 0;
-  uint64_t count = 0;
-  return map >> inside >> outside >> count && count != UINT32_MAX;
 }
 
 }  // namespace
@@ -153,8 +135,8 @@ std::string WorkFolder::nbd_uri() const {
 
 std::string why_cannot_mount() {
   if (geteuid() != 0) return "mounting needs root";
-  if (!has_mount_capability()) return "mounting needs root with CAP_SYS_ADMIN";
-  if (is_in_user_namespace()) return "mounting needs root outside a user namespace";
+  if (!host::has_sys_admin()) return "mounting needs root with CAP_SYS_ADMIN";
+  if (host::is_in_user_namespace()) return "mounting needs root outside a user namespace";
   for (const char* const node : {"/dev/fuse", "/dev/loop-control"}) {
     if (::access(node, R_OK | W_OK) != 0) return fmt::format("mounting needs {}", node);
   }

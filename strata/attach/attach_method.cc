@@ -1,15 +1,13 @@
 // Detects which attach methods this host supports, and chooses one.
 
 #include <fcntl.h>
-#include <linux/capability.h>
-#include <sys/syscall.h>
 #include <unistd.h>
 
-#include <array>
 #include <cerrno>
 #include <filesystem>
 
 #include "blockdev/export/host/command.h"
+#include "blockdev/export/host/own_rights.h"
 #include "common/base/unique_fd.h"
 #include "strata/attach/attach.h"
 #include "strata/attach/attach_job.h"
@@ -17,16 +15,22 @@
 namespace strata::app {
 namespace {
 
+constexpr const char* kLacksSysAdmin =
+    "root lacks CAP_SYS_ADMIN here, as in an unprivileged container";
+
 // Root in a container may see the nodes, and still not be allowed to use them. Empty if it may.
-std::string what_root_lacks(std::initializer_list<const char*> nodes) {
+std::string what_root_lacks_for_nbd() {
   if (geteuid() != 0) return {};
-  __user_cap_header_struct header{.version = _LINUX_CAPABILITY_VERSION_3, .pid = 0};
-  std::array<__user_cap_data_struct, _LINUX_CAPABILITY_U32S_3> rights{};
-  if (syscall(SYS_capget, &header, rights.data()) == 0 &&
-      (rights.front().effective & (1U << CAP_SYS_ADMIN)) == 0) {
-    return "root lacks CAP_SYS_ADMIN here, as in an unprivileged container";
-  }
-  for (const char* node : nodes) {
+  if (!host::has_sys_admin()) return kLacksSysAdmin;
+  if (host::is_in_user_namespace()) return "the NBD client needs root outside a user namespace";
+  return {};
+}
+
+std::string what_root_lacks_for_fuse() {
+  if (geteuid() != 0) return {};
+  if (!host::has_sys_admin()) return kLacksSysAdmin;
+  if (!host::owns_mount_namespace()) return "root of this user namespace may not mount FUSE";
+  for (const char* node : {"/dev/fuse", "/dev/loop-control"}) {
     const std::string what = std::string("opening ") + node;
     if (!UniqueFd(open(node, O_RDWR | O_CLOEXEC)).valid()) return errno_error(errno, what).message;
   }
@@ -60,9 +64,9 @@ Result<std::string> choose_method(const std::string& wanted, std::string& why,
   } else if (!host::has_program("nbd-client")) {
     nbd_lacks = "nbd-client is not installed (Debian: nbd-client)";
   } else {
-    nbd_lacks = what_root_lacks({});
+    nbd_lacks = what_root_lacks_for_nbd();
   }
-  std::string fuse_lacks = what_root_lacks({"/dev/fuse", "/dev/loop-control"});
+  std::string fuse_lacks = what_root_lacks_for_fuse();
   if (!std::filesystem::exists("/dev/fuse")) fuse_lacks = "this kernel has no FUSE";
   if (!std::filesystem::exists("/dev/loop-control")) fuse_lacks = "this kernel has no loop devices";
   if (!host::has_program("losetup")) fuse_lacks = "losetup is not installed (Debian: mount)";

@@ -205,6 +205,21 @@ class WithoutRoot(WithoutServer):
         self.tool("nbdinfo", "--can", "write", attached["uri"])
         self.detach(image)
 
+    def test_root_of_a_user_namespace_gets_an_address(self):
+        image = self.image()
+        as_root, self.program = self.program, ["unshare", "--map-root-user", *self.program]
+        self.assertIn("Without --mount", self.refused(image, "--mount", self.mount))
+        attached = self.attach(image)
+        self.assertIn("user namespace", attached["why"])
+        self.tool("nbdinfo", "--can", "write", attached["uri"])
+        self.program = as_root  # a second user namespace could not stop the server of the first
+        self.detach(image)
+
+    def test_with_mounts_of_its_own_it_gets_a_device(self):
+        script = '"$@" volume attach "$0" --as fuse && "$@" volume detach "$0"'
+        self.program = ["unshare", "--map-root-user", "--mount", "sh", "-c", script, self.image(), *self.program]
+        self.assertRegex(self.strata().stdout, r"^/dev/loop\d+\n.* is detached")
+
 
 if __name__ == "__main__":
     unittest.main()
