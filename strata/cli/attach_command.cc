@@ -233,7 +233,7 @@ ExitCode report_attached(const VolumeArguments& arguments, const Result<Attached
         fmt::format("volume {} has this {}NBD address, for QEMU, nbdcopy or fio, but no "
                     "device: {}",
                     now.volume, now.read_only ? "read-only " : "", attached->why));
-    print_note("root, with FUSE and loop devices, would add a block device and --mount");
+    print_note("the host's root, with FUSE and loop devices, would add a block device and --mount");
   } else {
     print_exact(attached->partition_device.value_or(now.device) + "\n");
     print_note(fmt::format("volume {} is {}{} by {} ({}){}", now.volume, now.device,

@@ -34,7 +34,7 @@ bool is_in_user_namespace() {
 }
 
 // ioctl_ns(2): EPERM means that the owner lies outside the caller's user namespace. A seccomp
-// filter may answer so too, but then the host's root is not to be turned away.
+// filter may also give EPERM, so the host's namespace is not asked.
 bool owns_mount_namespace() {
   if (!is_in_user_namespace()) return true;
   const UniqueFd mounts(open("/proc/self/ns/mnt", O_RDONLY | O_CLOEXEC));
