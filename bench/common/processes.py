@@ -30,7 +30,7 @@ def die_with_parent(parent: int, number: int = signal.SIGKILL) -> None:
     """For a new process, which gets the signal when `parent` ends. If that has ended since the fork, no signal would
     come, so the process ends here."""
     _libc.prctl(PR_SET_PDEATHSIG, number)
-    if os.getppid() != parent:
+    if os.getppid() not in (parent, 0):  # 0: the parent is outside this process's PID namespace
         os._exit(1)
 
 
