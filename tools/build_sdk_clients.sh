@@ -57,7 +57,7 @@ mvn_fits() {
   java=$(sed -n 's/.*<maven.compiler.release>\([0-9]*\)<.*/\1/p' "$1")
   maven=$(sed -n '/<requireMavenVersion>/,/<\/requireMavenVersion>/s/.*<version>\([0-9.]*\)<.*/\1/p' "$1")
   is_at_least "$(sed -n 's/^Java version: \([0-9]*\).*/\1/p' <<<"$about")" "$java" &&
-    is_at_least "$(sed -n 's/.*Apache Maven \([0-9.]*\).*/\1/p' <<<"$about")" "$maven"
+    is_at_least "$(sed -n 's/.*Apache Maven \([0-9][0-9.]*\).*/\1/p' <<<"$about")" "$maven"
 }
 
 # install_client NAME: fails if the client was downloaded and does not build.
