@@ -24,6 +24,10 @@ for file in $(dpkg-query -L libstdc++6 libgcc-s1 2>/dev/null | grep -E '/lib(std
 done
 found=$(LD_LIBRARY_PATH=${LD_LIBRARY_PATH:+$LD_LIBRARY_PATH:}$debians needs "$@")
 [[ $found != *"' not found (required by "* ]] || found=$(needs "$@")
+if missing=$(grep ' => not found$' <<<"$found" | sort -u); then
+  printf 'The package would lack libraries that this system does not have either:\n%s\n' "$missing" >&2
+  exit 1
+fi
 
 awk '$2 == "=>" && $3 ~ /^\// {print $3} $1 ~ /^\// && $2 ~ /^\(/ {print $1}' <<<"$found" | sort -u | while read -r path; do
   file=$(readlink -f "$path")

@@ -8,11 +8,12 @@ tools/build_fio.sh >&2
 cmake --install "$build" --prefix "$folder" >/dev/null
 programs=("$folder/bin/strata" "$folder/lib/strata/fio")
 strip "${programs[@]}"
+needed=$(deploy/libraries.sh "${programs[@]}")
 libraries=()
 while read -r path file; do
   install -m 644 "$file" "$folder/lib/${path##*/}"
   libraries+=("$file")
-done < <(deploy/libraries.sh "${programs[@]}" | grep -vE '/(ld-linux[^/]*|lib(c|m|dl|rt|pthread|resolv)\.so\.[0-9]+) ')
+done < <(grep -vE '/(ld-linux[^/]*|lib(c|m|dl|rt|pthread|resolv)\.so\.[0-9]+) ' <<<"$needed")
 deploy/licenses.sh "$folder/share/doc/strata/licenses" "${libraries[@]}"
 python3 deploy/archive/older_glibc.py "$folder/lib" "${programs[@]}"
 # RPATH, not RUNPATH: it holds for the libraries of libraries too, and wins over the system's.

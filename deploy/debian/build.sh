@@ -8,11 +8,12 @@ target=$(realpath -m "${1:-build/packages}")
 ensure_packages build packaging
 preset=${STRATA_PRESET:-package}
 build_preset "$preset" strata
+needed=$(deploy/libraries.sh "build/$preset/strata")
 while read -r _ file; do
   [ -z "$(deploy/package_of.sh "$file")" ] || continue
   echo "build/$preset/strata needs $file, which is in no Debian package. Build it without STRATA_PRESET and CXX." >&2
   exit 1
-done < <(deploy/libraries.sh "build/$preset/strata")
+done <<<"$needed"
 version=$("build/$preset/strata" version | cut -d ' ' -f 2)
 architecture=$(dpkg --print-architecture)
 work=$(mktemp -d)
