@@ -15,7 +15,7 @@ import traceback
 
 import small_disk
 
-from . import plan
+from . import closing, plan
 from .one_round import Round
 from .system import System
 
@@ -67,6 +67,7 @@ def main():
         print("The disk is never filled in this run: mounting a small one takes root.")
     elif small_disk.mounted() is None:
         return small_disk.run_on("ext4", DISK, "-m", __package__, *sys.argv[1:])
+    closing.guard_starts()
     began, totals = time.monotonic(), collections.Counter()
     for seed in itertools.count(options.seed):
         counts = run_round(seed, options)

@@ -11,6 +11,7 @@ import time
 
 from bench.common import nbd_wire
 
+from . import closing
 from .system import PATIENCE_SECONDS
 
 OPTION_STARTTLS = 5
@@ -43,7 +44,7 @@ class Disk:
         return self
 
     def __exit__(self, *_):
-        self.socket.close()
+        closing.close(self.socket)
 
     def wait_until_its_end_would_show(self) -> None:
         """A close then resets the connection, for a reply is unread, or its FIN waits behind nothing. Else the server
