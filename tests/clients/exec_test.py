@@ -128,6 +128,8 @@ class Command(ExecCase):
             signal.pthread_sigmask(signal.SIG_BLOCK, [signal.SIGUSR1])
             os.close(0)
 
+        for name in ("ASAN_OPTIONS", "TSAN_OPTIONS"):  # else a sanitizer sets the limit of core files
+            self.environment[name] = self.environment.get(name, "") + " disable_coredump=0"
         options = {"preexec_fn": unusual_state, "pass_fds": [self.enterContext(open(os.devnull)).fileno()]}
         for probe in (("grep", "-E", "^(Umask|SigBlk|SigIgn|NSpgid|Max)", "/proc/self/status", "/proc/self/limits"),
                       ("ls", "/proc/self/fd")):
