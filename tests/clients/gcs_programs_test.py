@@ -37,10 +37,9 @@ class Programs(unittest.TestCase):
         run = subprocess.run(COMMANDS[name], cwd=folder, env=environment, capture_output=True, text=True, timeout=120)
         self.assertEqual(run.returncode, 0, run.stderr[-3000:])
         self.assertEqual(run.stdout.strip().splitlines()[-1:], ["done"])
-        lines = self.server.ignored_lines()
-        self.assertEqual(len(lines), len(ignored), lines)
-        for parameter in ignored:
-            self.assertIn(parameter, "".join(lines))
+        # Behind a balancer each server reports a parameter.
+        reported = {line.partition(" parameter=")[2].partition(" ")[0] for line in self.server.ignored_lines()}
+        self.assertEqual(reported, set(ignored))
 
     def test_node(self):
         # deleteFiles() puts two options of its HTTP client into the query.
