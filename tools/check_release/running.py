@@ -7,6 +7,7 @@ import os
 import pathlib
 import re
 import resource
+import shutil
 import signal
 import subprocess
 import time
@@ -20,6 +21,7 @@ BUILD_MINUTES = 60  # more for each part, since the first one installs and build
 STOP_SECONDS = 60  # for a part to unmount and remove what it made
 POLL_SECONDS = 0.05
 INTERRUPTS = (signal.SIGINT, signal.SIGTERM, signal.SIGHUP)
+REPORTS = ("tests.log", "sanitizers.log")  # in a build folder, where the next run of CTest replaces them
 COUNTS = re.compile(r"^(?:\w+: )?(\d+ passed, (\d+) failed(?:, (\d+) skipped)?)", re.MULTILINE)
 
 
@@ -35,7 +37,9 @@ class Run:
         self.part, self.commit, self.log, self.began = part, commit, log, time.monotonic()
         self.cpu_seconds: float | None = None
         log.parent.mkdir(parents=True, exist_ok=True)
+        shutil.rmtree(log.with_suffix(""), ignore_errors=True)
         with open(log, "wb") as output:
+            self.began_on_disk = log.stat().st_mtime_ns
             self.process = subprocess.Popen(["bash", "-o", "pipefail", "-c", part.command], stdin=subprocess.DEVNULL,
                                             stdout=output, stderr=output, start_new_session=True, preexec_fn=unblock)
 
@@ -45,6 +49,15 @@ class Run:
             self.cpu_seconds = _reaped_cpu_seconds() - before
             return True
         return (time.monotonic() - self.began) / 60 > self.part.minutes * TIME_FACTOR_MAX + BUILD_MINUTES
+
+    def keep_reports(self) -> None:
+        """Copies what CTest wrote meanwhile into a folder beside the log, which has only the ends of a long failure."""
+        for report in (file for name in REPORTS for file in pathlib.Path("build").glob("*/" + name)):
+            with contextlib.suppress(OSError):  # a full disk must not cost the other parts their results
+                if report.stat().st_mtime_ns >= self.began_on_disk:
+                    folder = self.log.with_suffix("") / report.parent.name
+                    folder.mkdir(parents=True, exist_ok=True)
+                    shutil.copy(report, folder)
 
     def result(self, status: int | None) -> Result:
         state = {0: PASSED, None: "did not end"}.get(status, "failed")
@@ -107,7 +120,10 @@ class Runner:
             status = run.process.returncode
             _stop([run])
             self.runs.remove(run)
-            self.ended(run.part, run.result(status))
+            result = run.result(status)
+            if result.state != PASSED:
+                run.keep_reports()
+            self.ended(run.part, result)
 
     def wait_for_all(self) -> None:
         while self.runs:

@@ -104,6 +104,24 @@ class CheckRelease(unittest.TestCase):
                                    "miscounted": "failed"})
         self.assertEqual(self.check("nothing")[:2], (2, []))
 
+    def test_the_reports_of_a_failed_part_outlive_the_next_part(self):
+        for folder in "release", "asan":
+            (self.top / "build" / folder).mkdir()
+        (self.top / "build/asan/tests.log").write_text("of an earlier run\n")
+        os.utime(self.top / "build/asan/tests.log", (0, 0))
+        self.parts(bad=["echo why >build/release/tests.log; test -e build/mended"],
+                   good=["echo fine >build/release/tests.log"])
+
+        def kept():
+            folder = self.top / "build/check-release"
+            return {str(file.relative_to(folder)): file.read_text() for file in folder.glob("*/*/*")}
+
+        self.check()
+        self.assertEqual(kept(), {"bad/release/tests.log": "why\n"})
+        (self.top / "build/mended").touch()
+        self.check()
+        self.assertEqual(kept(), {})
+
     def test_an_interrupted_part_is_ended_and_runs_again(self):
         self.parts(first=["true"], long=["test -e build/quick || exec tail -f /dev/null 3>build/pipe"])
         os.mkfifo(self.top / "build/pipe")
