@@ -4,10 +4,12 @@ csi_guest.py ADDRESS VOLUME: the server's NBD port, and a volume of 1 GiB. `mark
 
 import os
 import pathlib
+import subprocess
 import sys
 import tempfile
 
 import csi_driver
+from strata_server import wait_for
 
 GIB = csi_driver.GIB
 
@@ -21,6 +23,14 @@ def mark(name):
 def expect(what, got, wanted):
     if got != wanted:
         raise AssertionError(f"{what}: {got}, expected {wanted}")
+
+
+def unanswered_read():
+    """Stops the server. A process whose read the kernel has sent to it."""
+    mark("stop")
+    reader = subprocess.Popen(["dd", "if=/dev/nbd0", "of=/dev/null", "bs=4096", "count=1", "iflag=direct"])
+    wait_for(lambda: pathlib.Path("/sys/block/nbd0/inflight").read_text().split()[0] != "0", 60, "a read to be sent")
+    return reader
 
 
 def main():
@@ -46,10 +56,15 @@ def main():
         space = os.statvfs(target)
         expect("filesystem grew in use", space.f_blocks * space.f_frsize > 1.8 * GIB, True)
         driver.kill()
+        reader = unanswered_read()
         driver.start(words)
+        mark("continue")
+        expect("status of a read that the server answers late", reader.wait(60), 0)
         driver.call("Node.NodePublishVolume", target_path=str(target), **common)
         expect("file", (target / "file").read_bytes(), b"kept")
+        reader = unanswered_read()
         mark("kill")
+        expect("status of a read that was lost with the server", reader.wait(90), 1)
         driver.call("Node.NodeUnpublishVolume", volume_id=volume, target_path=str(target))
         driver.call("Node.NodePublishVolume", target_path=str(target), **common)
         expect("file after a restart of the server", (target / "file").read_bytes(), b"kept")

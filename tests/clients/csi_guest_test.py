@@ -1,6 +1,7 @@
 """The CSI driver's node plugin with the kernel's own NBD client, in a virtual machine."""
 
 import pathlib
+import signal
 import tempfile
 import unittest
 
@@ -10,6 +11,7 @@ from strata_server import StrataServer
 
 NETWORK = ["-netdev", "user,id=net,restrict=off", "-device", "virtio-net-pci,netdev=net"]
 MODULES = [*guest_machine.MODULES, "virtio_net", "nbd"]
+LOST_READ_SECONDS = 90
 SCRIPT = """
 /bin/busybox ip link set lo up
 /bin/busybox ip addr add 10.0.2.15/24 dev eth0
@@ -34,8 +36,11 @@ class CsiGuest(unittest.TestCase):
 
             script = SCRIPT.format(folder=guest_machine.in_guest(pathlib.Path(__file__).parent), volume=volume,
                                    port=server.nbd_address.rsplit(":", 1)[1])
-            machine = guest_machine.GuestMachine(folder, script, devices=NETWORK, modules=MODULES, memory="1G")
-            status = machine.run({"grow": lambda: server.run_verb("volume", "resize", volume, "2G"), "kill": restart})
+            machine = guest_machine.GuestMachine(folder, script, devices=NETWORK, modules=MODULES, memory="1G",
+                                                 seconds_max=guest_machine.BOOT_SECONDS_MAX + LOST_READ_SECONDS)
+            status = machine.run({"grow": lambda: server.run_verb("volume", "resize", volume, "2G"), "kill": restart,
+                                  "stop": lambda: server.process.send_signal(signal.SIGSTOP),
+                                  "continue": lambda: server.process.send_signal(signal.SIGCONT)})
             self.assertEqual(status, 0, machine.text()[-6000:])
 
 

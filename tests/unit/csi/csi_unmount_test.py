@@ -17,7 +17,7 @@ class LazyUnmount(unittest.TestCase):
     def unmount(self, other):
         table = mounts.parse(f"{OWN}37 36 0:50 / {other} rw - tmpfs none rw\n")
         with mock.patch.object(mounts, "mounts", lambda: table), \
-                mock.patch.object(mounts, "run", side_effect=lambda *_: table.clear()) as run:
+                mock.patch.object(mounts, "run", side_effect=lambda *_, **__: table.clear()) as run:
             mounts.unmount("/staged/a", lazily=True)
         return run
 
@@ -26,7 +26,8 @@ class LazyUnmount(unittest.TestCase):
             self.assertRaises(CallError, self.unmount, other)
 
     def test_one_beside_it_does_not_count(self):
-        self.unmount("/staged/ab").assert_called_once_with("umount", "-l", "/staged/a")
+        self.unmount("/staged/ab").assert_called_once_with("umount", "-l", "/staged/a",
+                                                           seconds=mounts.LAZY_SECONDS)
 
 
 if __name__ == "__main__":

@@ -7,6 +7,7 @@ import pathlib
 import signal
 import socket
 import sys
+import threading
 
 from .command import run
 from .devices import KernelNbd
@@ -62,6 +63,7 @@ def services(given: argparse.Namespace) -> dict[str, object]:
         if given.load_nbd and KernelNbd.lacks():
             load_nbd(given.load_nbd)
         staging = Staging(pathlib.Path(given.state), given.method, given.nbd_tls == "on")
+        threading.Thread(target=staging.watch, daemon=True).start()
         out["Node"] = Node(NodeName(given.node_name, given.node_address), staging)
     return out
 

@@ -7,6 +7,7 @@ import mmap
 import os
 import pathlib
 import signal
+import socket
 import stat
 import struct
 import sys
@@ -101,6 +102,9 @@ class KernelNbd:
 
     def __init__(self) -> None:
         self.choosing = threading.Lock()
+        self.offering = threading.Lock()
+        # Connections that were told to end. A socket for one of them can crash a kernel (CVE-2025-21731).
+        self.ending: set[str] = set()
 
     @staticmethod
     def lacks() -> str:
@@ -143,12 +147,28 @@ class KernelNbd:
 
     def disconnect(self, staged: Staged) -> None:
         if self.connected(staged):
+            with self.offering:
+                self.ending.add(staged.connection)
             run("nbd-client", "-d", staged.device)
             if not wait_until(lambda: not self.connected(staged)):
                 raise precondition(f"{staged.device} is still in use")
+        with self.offering:
+            self.ending.discard(staged.connection)
 
     def resize(self, staged: Staged, size_bytes: int) -> None:
         nbd_netlink.set_size(int(staged.device.removeprefix("/dev/nbd")), size_bytes)
+
+    def fail_lost_requests(self, staged: Staged) -> None:
+        """Ends the requests that a dead connection has not answered, within 30 s. A live connection is left alone.
+
+        The kernel waits for them without end, and so do their processes and umount. It sends them again once the device
+        has another socket, and on a closed one they fail. A timeout would also end a connection that is only slow, and
+        a disconnect would free the device for another volume while a pod still has its name."""
+        offered, peer = socket.socketpair()
+        with offered, peer, self.offering:
+            peer.shutdown(socket.SHUT_RDWR)
+            if self.connected(staged) and staged.connection not in self.ending:
+                nbd_netlink.offer_socket(int(staged.device.removeprefix("/dev/nbd")), offered)
 
 
 class FuseLoop:

@@ -7,10 +7,11 @@ import re
 import stat
 from collections.abc import Iterable
 
-from .command import run
+from .command import SECONDS, run
 from .errors import CallError, precondition
 
 MOUNTS = pathlib.Path("/proc/self/mountinfo")
+LAZY_SECONDS = 90  # umount waits until the lost requests of a dead device have failed
 
 
 @dataclasses.dataclass(frozen=True)
@@ -60,7 +61,7 @@ def unmount(point: str, lazily: bool = False) -> None:
     while (top := mount_at(point)) is not None:
         if lazily and (other := foreign_mount(mounts(), top.point)):
             raise precondition(f"another filesystem is mounted on {other.point}: unmount that first")
-        run("umount", *(["-l"] if lazily else []), point)
+        run("umount", *(["-l"] if lazily else []), point, seconds=LAZY_SECONDS if lazily else SECONDS)
 
 
 def bind(source: str, target: str, read_only: bool) -> None:

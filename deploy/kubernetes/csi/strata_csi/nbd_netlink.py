@@ -1,5 +1,5 @@
-"""The size of a connected NBD device of the kernel, which nbd-client cannot change: a message of the kernel's NBD
-family (linux/nbd-netlink.h)."""
+"""Changes to a connected NBD device of the kernel that nbd-client cannot make: messages of the kernel's NBD family
+(linux/nbd-netlink.h)."""
 
 import os
 import socket
@@ -11,6 +11,8 @@ ERROR_MESSAGE = 2
 HEADER_BYTES, GENERIC_HEADER_BYTES = 16, 4
 CONTROL_FAMILY, GET_FAMILY, FAMILY_ID, FAMILY_NAME = 16, 3, 1, 2
 RECONFIGURE, INDEX, SIZE_BYTES = 3, 1, 2
+SOCKETS, SOCKET_ITEM, SOCKET_FD = 7, 1, 1
+NESTED = 0x8000
 
 
 def attribute(kind: int, value: bytes) -> bytes:
@@ -46,11 +48,20 @@ def ask(link: socket.socket, family: int, command: int, body: bytes) -> bytes:
             data = data[max(length + -length % 4, HEADER_BYTES):]
 
 
-def set_size(index: int, size_bytes: int) -> None:
+def reconfigure(index: int, change: bytes) -> None:
     """Of /dev/nbdINDEX."""
     with socket.socket(socket.AF_NETLINK, socket.SOCK_RAW, NETLINK_GENERIC) as link:
         link.settimeout(20)
         link.bind((0, 0))
         family = attributes(ask(link, CONTROL_FAMILY, GET_FAMILY, attribute(FAMILY_NAME, b"nbd\0")))[FAMILY_ID]
-        ask(link, struct.unpack("=H", family[:2])[0], RECONFIGURE,
-            attribute(INDEX, struct.pack("=I", index)) + attribute(SIZE_BYTES, struct.pack("=Q", size_bytes)))
+        ask(link, struct.unpack("=H", family[:2])[0], RECONFIGURE, attribute(INDEX, struct.pack("=I", index)) + change)
+
+
+def set_size(index: int, size_bytes: int) -> None:
+    reconfigure(index, attribute(SIZE_BYTES, struct.pack("=Q", size_bytes)))
+
+
+def offer_socket(index: int, offered: socket.socket) -> None:
+    """The kernel takes it in place of a dead one, and ignores it if the device has none."""
+    descriptor = attribute(SOCKET_FD, struct.pack("=I", offered.fileno()))
+    reconfigure(index, attribute(SOCKETS | NESTED, attribute(SOCKET_ITEM | NESTED, descriptor)))

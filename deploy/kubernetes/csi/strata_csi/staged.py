@@ -52,10 +52,12 @@ class StagedVolumes:
         except FileNotFoundError:
             return None
 
+    def ids(self) -> list[str]:
+        return [file.stem for file in self.folder.glob("vol-*.json")]
+
     def has_path(self, staging: str) -> bool:
         """Whether any volume is staged there."""
-        known = (self.load(file.stem) for file in self.folder.glob("vol-*.json"))
-        return any(one and one.staging == staging for one in known)
+        return any(one and one.staging == staging for one in map(self.load, self.ids()))
 
     def save(self, staged: Staged) -> None:
         path = self.path(staged.volume, ".json")

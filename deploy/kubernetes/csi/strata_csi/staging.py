@@ -4,6 +4,8 @@ each can be repeated after any failure."""
 import logging
 import os
 import pathlib
+import time
+from typing import NoReturn
 
 from . import filesystem
 from .command import run, wait_until
@@ -14,16 +16,18 @@ from .nbd_server import NbdExport
 from .staged import Staged, StagedVolumes
 
 log = logging.getLogger(__name__)
+WATCH_SECONDS = 10
 
 
 class Staging:
-    """Thread rule: one thread for each volume at a time."""
+    """Thread rule: one thread for each volume at a time, and one in watch()."""
 
     def __init__(self, folder: pathlib.Path, method: str, tls: bool) -> None:
         self.volumes = StagedVolumes(folder)
         self.wanted = method
         self.tls = tls
-        self.methods: dict[str, Method] = {"nbd": KernelNbd(), "fuse": FuseLoop(self.volumes)}
+        self.kernel = KernelNbd()
+        self.methods: dict[str, Method] = {"nbd": self.kernel, "fuse": FuseLoop(self.volumes)}
 
     def volumes_max(self) -> int:
         """How many this node can have; 0 if nothing limits them."""
@@ -37,6 +41,17 @@ class Staging:
     def works(self, staged: Staged) -> bool:
         method = self.methods[staged.method]
         return method.connected(staged) and method.reaches_server(staged)
+
+    def watch(self) -> NoReturn:
+        """No call would come to free a pod that waits for a lost request: such a pod cannot even be killed."""
+        while True:
+            for volume in self.volumes.ids():
+                try:
+                    if (staged := self.volumes.load(volume)) and staged.method == "nbd":
+                        self.kernel.fail_lost_requests(staged)
+                except Exception as error:
+                    log.warning("%s may hang if its server has ended: %s", volume, error)
+            time.sleep(WATCH_SECONDS)
 
     def stage(self, staged: Staged) -> None:
         """As ensure(). Nothing is left if it fails: the orchestrator does not unstage what it could not stage."""
@@ -101,7 +116,7 @@ class Staging:
         self.volumes.forget(staged.volume)
 
     def disconnect(self, staged: Staged) -> None:
-        """Unmounts first. Of a device that does not work, nothing is waited for."""
+        """Unmounts first. Of a device that does not work, only lost requests are waited for."""
         method = self.methods.get(staged.method)
         # The name of a device that is not ours any more may be another volume's.
         ours = method is not None and method.connected(staged)
