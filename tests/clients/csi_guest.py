@@ -29,7 +29,9 @@ def unanswered_read():
     """Stops the server. A process whose read the kernel has sent to it."""
     mark("stop")
     reader = subprocess.Popen(["dd", "if=/dev/nbd0", "of=/dev/null", "bs=4096", "count=1", "iflag=direct"])
-    wait_for(lambda: pathlib.Path("/sys/block/nbd0/inflight").read_text().split()[0] != "0", 60, "a read to be sent")
+    reading_input = "0 0x0 "  # the system call's number, and the descriptor
+    wait_for(lambda: pathlib.Path(f"/proc/{reader.pid}/syscall").read_text().startswith(reading_input)
+             and pathlib.Path("/sys/block/nbd0/inflight").read_text().split()[0] != "0", 60, "the read to be sent")
     return reader
 
 

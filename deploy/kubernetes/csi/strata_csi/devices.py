@@ -100,11 +100,10 @@ class Method(Protocol):
 class KernelNbd:
     """A device of the kernel's NBD client needs no program to go on."""
 
-    def __init__(self) -> None:
+    def __init__(self, volumes: StagedVolumes) -> None:
+        self.volumes = volumes
         self.choosing = threading.Lock()
         self.offering = threading.Lock()
-        # Connections that were told to end. A socket for one of them can crash a kernel (CVE-2025-21731).
-        self.ending: set[str] = set()
 
     @staticmethod
     def lacks() -> str:
@@ -145,15 +144,20 @@ class KernelNbd:
     def takes_writes(self, staged: Staged) -> bool:
         return attribute(pathlib.Path(staged.device).name, "ro") != "1"
 
+    def ending_mark(self, staged: Staged) -> pathlib.Path:
+        """Exists while a connection that was told to end is still there. A socket for it can crash a kernel
+        (CVE-2025-21731). The file is empty, so that a node with a full disk can make it."""
+        return self.volumes.path(staged.volume, ".ending")
+
     def disconnect(self, staged: Staged) -> None:
         if self.connected(staged):
             with self.offering:
-                self.ending.add(staged.connection)
+                self.ending_mark(staged).touch()
             run("nbd-client", "-d", staged.device)
             if not wait_until(lambda: not self.connected(staged)):
                 raise precondition(f"{staged.device} is still in use")
         with self.offering:
-            self.ending.discard(staged.connection)
+            self.ending_mark(staged).unlink(missing_ok=True)
 
     def resize(self, staged: Staged, size_bytes: int) -> None:
         nbd_netlink.set_size(int(staged.device.removeprefix("/dev/nbd")), size_bytes)
@@ -167,7 +171,7 @@ class KernelNbd:
         offered, peer = socket.socketpair()
         with offered, peer, self.offering:
             peer.shutdown(socket.SHUT_RDWR)
-            if self.connected(staged) and staged.connection not in self.ending:
+            if self.connected(staged) and not self.ending_mark(staged).exists():
                 nbd_netlink.offer_socket(int(staged.device.removeprefix("/dev/nbd")), offered)
 
 

@@ -26,7 +26,7 @@ class Staging:
         self.volumes = StagedVolumes(folder)
         self.wanted = method
         self.tls = tls
-        self.kernel = KernelNbd()
+        self.kernel = KernelNbd(self.volumes)
         self.methods: dict[str, Method] = {"nbd": self.kernel, "fuse": FuseLoop(self.volumes)}
 
     def volumes_max(self) -> int:
@@ -50,7 +50,7 @@ class Staging:
                     if (staged := self.volumes.load(volume)) and staged.method == "nbd":
                         self.kernel.fail_lost_requests(staged)
                 except Exception as error:
-                    log.warning("%s may hang if its server has ended: %s", volume, error)
+                    log.warning("%s was not checked for lost requests: %s", volume, error)
             time.sleep(WATCH_SECONDS)
 
     def stage(self, staged: Staged) -> None:
