@@ -75,6 +75,10 @@ install_client() {
     echo "not available: $name: it needs $tool, which is not installed"
     return 0
   fi
+  if [ "$tool" = mvn ] && ! mvn -B --version >"$log" 2>&1; then
+    echo "not available: $name: mvn does not start; see $log"
+    return 0
+  fi
   if [ "$tool" = mvn ] && ! mvn_fits "$sources/pom.xml"; then
     echo "not available: $name: it needs a newer Maven or Java; see $sources/pom.xml"
     return 0

@@ -15,12 +15,12 @@ echo "Java version: {}, vendor: Debian"
 
 
 class MavenClients(unittest.TestCase):
-    def install(self, name, maven, java):
+    def install(self, name, maven, java, mvn=MVN):
         root = pathlib.Path(self.enterContext(tempfile.TemporaryDirectory()))
         for file in ("tools/build_sdk_clients.sh", "deploy/examples/java/pom.xml", "tests/clients/sdk/java/pom.xml"):
             (root / file).parent.mkdir(parents=True)
             shutil.copy(ROOT / file, root / file)
-        (root / "mvn").write_text(MVN.format(maven, java))
+        (root / "mvn").write_text(mvn.format(maven, java))
         (root / "mvn").chmod(0o755)
         return subprocess.run([root / "tools/build_sdk_clients.sh", name], capture_output=True, text=True, check=True,
                               env=os.environ | {"PATH": f"{root}:{os.environ['PATH']}"}, timeout=60).stdout
@@ -29,6 +29,9 @@ class MavenClients(unittest.TestCase):
         for maven, java in (("3.9.11", "25.0.1"), ("3.10.0", "17.0.16"), ("3.10.0", "1.8.0_462")):
             with self.subTest(maven=maven, java=java):
                 self.assertIn("it needs a newer Maven or Java", self.install("example-java", maven, java))
+
+    def test_a_maven_that_does_not_start_is_not_called_too_old(self):
+        self.assertIn("mvn does not start", self.install("example-java", "", "", mvn="#!/bin/sh\nexit 1\n"))
 
     def test_the_required_versions_and_later_ones_build_it(self):
         for maven, java in (("3.10.0", "25"), ("4.0.0", "26.0.2")):
