@@ -166,6 +166,22 @@ class AzureRules(unittest.TestCase):
             answer = self.send(method, target, headers)
             self.assertEqual((answer.status, answer.headers["x-ms-error-code"]), (400, code), target)
 
+    def test_sessions_and_layouts_are_refused_by_name(self) -> None:
+        self.container.upload_blob("blob", b"x")
+        for method, target, name in (("POST", "?restype=container&comp=session", "Create Session"),
+                                     ("GET", "/blob?comp=layout", "Get Blob Layout")):
+            answer = self.send(method, target)
+            self.assertEqual((answer.status, answer.headers["x-ms-error-code"]), (400, "FeatureNotSupported"))
+            self.assertIn(f"{name} is not supported", answer.body.decode())
+
+    def test_a_client_that_asks_for_arrow_reads_the_listing_in_xml(self) -> None:
+        for name in ("a", "b/1", "c"):
+            self.container.upload_blob(name, b"x")
+        options: dict[str, Any] = {"response_format": "arrow", "results_per_page": 1, "end_before": "c"}
+        self.assertEqual([blob.name for blob in self.container.list_blobs(**options)], ["a", "b/1"])
+        self.assertEqual(list(self.container.list_blob_names(**options)), ["a", "b/1"])
+        self.assertEqual([blob.name for blob in self.container.walk_blobs(**options)], ["a", "b/"])
+
     def test_sizes_that_older_releases_accepted(self) -> None:
         self.container.get_blob_client("page").create_page_blob(512)
         self.container.get_blob_client("page").resize_blob(9 << 40)

@@ -60,6 +60,7 @@ constexpr OperationInfo kOperations[] = {
     {{"Delete Container", kRemovesBucket, "s3:DeleteBucket"}, kContainer, "DELETE", "container", "", "", delete_container, "d"},
     {{"Restore Container", kAddsBucket, "s3:CreateBucket"}, kContainer, "PUT", "container", "undelete", "", nullptr, "w"},
     {{"Rename Container", kAddsBucket, "s3:CreateBucket"}, kContainer, "PUT", "container", "rename", "", nullptr, "w"},
+    {{"Create Session", kGetsSetting, "s3:ListBucket"}, kContainer, "POST", "container", "session", "", nullptr, "r"},
     {{"List Blobs", kListsObjects, "s3:ListBucket"}, kContainer, "GET", "container", "list", "", list_blobs, "l", kAuthorizesItself},
     {{"Find Blobs by Tags", kLists, "s3:ListBucket"}, kContainer, "GET", "container", "blobs", "", find_blobs_by_tags, "f"},
     // Blob operations.
@@ -85,6 +86,7 @@ constexpr OperationInfo kOperations[] = {
     {{"Delete Immutability Policy", kChangesObject, "s3:PutObjectRetention"}, kBlob, "DELETE", "", "immutabilityPolicies", "", delete_immutability, "i", kOfVersion},
     {{"Set Blob Legal Hold", kChangesObject, "s3:PutObjectLegalHold"}, kBlob, "PUT", "", "legalhold", "", set_legal_hold, "i", kOfVersion},
     {{"Query Blob Contents", kReadsObject, "s3:GetObject"}, kBlob, "POST", "", "query", "", nullptr, "r"},
+    {{"Get Blob Layout", kDescribes, "s3:GetObject"}, kBlob, "GET", "", "layout", "", nullptr, "r"},
     {{"Set Blob Expiry", kChangesObject, "s3:PutObject"}, kBlob, "PUT", "", "expiry", "", set_blob_expiry, "w"},
     {{"Put Block From URL", kWritesPart, "s3:PutObject"}, kBlob, "PUT", "", "block", "x-ms-copy-source", put_block_from_url, "wc"},
     {{"Put Block", kWritesPart, "s3:PutObject"}, kBlob, "PUT", "", "block", "", put_block, "wc"},
