@@ -8,6 +8,7 @@
 
 #include <algorithm>
 #include <filesystem>
+#include <fstream>
 
 #include "blockdev/export/host/command.h"
 #include "blockdev/export/host/device_content.h"
@@ -30,6 +31,15 @@ namespace fs = std::filesystem;
 constexpr std::chrono::seconds kConnectTime{20};
 constexpr std::chrono::seconds kInheritedLockTime{5};
 constexpr int kNbdDevices = 16;
+
+// The boot, and the process that connected the NBD device. Empty if the device is free.
+std::string connection_of(const std::string& device) {
+  std::string boot;
+  std::string process;
+  std::ifstream("/proc/sys/kernel/random/boot_id") >> boot;
+  std::ifstream("/sys/block" / fs::path(device).filename() / "pid") >> process;
+  return boot.empty() || process.empty() ? "" : fmt::format("{} {} {}\n", device, boot, process);
+}
 
 }  // namespace
 
@@ -183,12 +193,32 @@ Status AttachJob::connect_nbd(host::Attachment& attachment, const NbdAddress& se
     attachment.device = device;
     TRY(store_.save(attachment));
     const Result<std::string> ran = host::run_or_fail(command);
-    if (ran.ok()) return {};
+    if (ran.ok()) return note_connection(device);
     // Another attach may have taken the device first, and must not be disconnected.
     if (ran.error().code != Code::kTimeout) attachment.device.clear();
     return ran.error();
   }
   return Error(Code::kBusy, "every /dev/nbdN is in use; load the module with a larger nbds_max");
+}
+
+std::string AttachJob::connection_note_path() const {
+  return fs::path(store_.log_path(volume_)).replace_extension(".nbd");
+}
+
+// No flush: the note has no meaning after a reboot.
+Status AttachJob::note_connection(const std::string& device) {
+  const std::string path = connection_note_path();
+  (void)files_.remove_file(path);
+  TRY_ASSIGN(const auto file,
+             files_.open(path, {.write = true, .create = true, .exclusive = true}));
+  const std::string connection = connection_of(device);
+  return file->write_at(0, as_bytes(connection));
+}
+
+bool AttachJob::has_noted_connection() const {
+  if (!known_ || known_->method != "nbd" || known_->device.empty()) return false;
+  const auto note = io::read_file(files_, connection_note_path(), kKiB);
+  return note.ok() && !note->empty() && as_text(*note) == connection_of(known_->device);
 }
 
 std::string AttachJob::log_end() const {

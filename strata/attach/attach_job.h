@@ -14,6 +14,7 @@
 #include "blockdev/export/host/device_content.h"
 #include "blockdev/export/host/unmount.h"
 #include "common/base/result.h"
+#include "common/base/unique_fd.h"
 #include "common/runtime/io/file_system.h"
 #include "strata/attach/attach_ublk.h"
 #include "strata/base/nbd_address.h"
@@ -80,6 +81,17 @@ class AttachJob {
   [[nodiscard]] Status unmount_recorded(const std::string& device, bool force);
   // Whether the recorded device is still this attachment's. force: as for undo().
   [[nodiscard]] bool owns_recorded_device(bool force) const;
+  // The note tells the kernel's NBD connection from any later one of the same device, without a
+  // read, which may block.
+  [[nodiscard]] std::string connection_note_path() const;
+  [[nodiscard]] Status note_connection(const std::string& device);
+  [[nodiscard]] bool has_noted_connection() const;
+  // Whether the server has ended, or has no connection of the attachment. kBusy if it runs and does
+  // not respond.
+  [[nodiscard]] Result<bool> is_connection_lost() const;
+  // Disconnects the NBD device if its connection is the noted one and lost. Returns it open if it
+  // is still in use, so that its number cannot go to another disk.
+  [[nodiscard]] Result<UniqueFd> fail_lost_requests();
   [[nodiscard]] Status undo_ublk(bool force);
   // Whether the recorded attachment holds a lease. `shown`: the server's JSON for the volume.
   [[nodiscard]] bool connected(const routes::Volume& shown) const;

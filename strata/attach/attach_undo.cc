@@ -1,6 +1,7 @@
 // AttachJob: undoing an attach.
 #include "strata/attach/attach_job.h"
 
+#include <fcntl.h>
 #include <fmt/format.h>
 #include <signal.h>
 
@@ -45,6 +46,7 @@ Status AttachJob::undo(bool force) {
     TRY(undo_ublk(force));
     return finish_undo();
   }
+  TRY_ASSIGN(const UniqueFd held, force ? fail_lost_requests() : Result<UniqueFd>(UniqueFd()));
   // Each step below would block on a stopped FUSE process, and a dead device has nothing to lose.
   if (const pid_t stopped = force ? stopped_file_server() : 0; stopped != 0) kill(stopped, SIGKILL);
   const std::string disk = store_.disk_path(volume_);
@@ -69,6 +71,8 @@ Status AttachJob::undo(bool force) {
 }
 
 Status AttachJob::finish_undo() {
+  // A note that stays matches no later connection.
+  (void)files_.remove_file(connection_note_path());
   if (known_ && !known_->image.empty()) {
     TRY(store_.remove_served_file(volume_));
     known_->mount.clear();
@@ -98,6 +102,41 @@ void AttachJob::keep_for_later(host::Attachment undone) {
 bool AttachJob::owns_recorded_device(bool force) const {
   if (!known_ || known_->device.empty()) return false;
   return made_here_ || !force || !host::is_readable(known_->device);
+}
+
+Result<bool> AttachJob::is_connection_lost() const {
+  Result<bool> lost = false;
+  // A server that starts, stops or is stopped holds its lock, and does not respond.
+  const auto is_known = [&] {
+    const auto shown = call_route(data_, routes::kGetVolume, {volume_});
+    if (shown.ok() || shown.error().code == Code::kNotFound) {
+      lost = !shown.ok() || !connected(*shown);
+    } else if (shown.error().code != Code::kClosed) {
+      lost = shown.error();
+    } else if (files_.lock(data_ + "/server.lock").ok()) {
+      lost = true;
+    } else {
+      return false;
+    }
+    return true;
+  };
+  if (wait_until(is_known, kUndoTime)) return lost;
+  return Error(Code::kBusy, "the server runs, but does not respond; the volume stays attached");
+}
+
+// The kernel waits without end for requests that a dead connection has not answered. So does
+// umount, a read if they fill the queue, and even an open, which may flush the device.
+Result<UniqueFd> AttachJob::fail_lost_requests() {
+  if (!has_noted_connection()) return UniqueFd();
+  TRY_ASSIGN(const bool lost, is_connection_lost());
+  if (!lost) return UniqueFd();
+  TRY(check_nothing_mounted_over(known_->device));
+  // Those two may have taken long.
+  if (!has_noted_connection()) return UniqueFd();
+  TRY(host::run_command({"nbd-client", "-d", known_->device}));
+  UniqueFd held(open(known_->device.c_str(), O_RDONLY | O_CLOEXEC));
+  if (!has_noted_connection()) held.reset();
+  return held;
 }
 
 Status AttachJob::unmount_recorded(const std::string& device, bool force) {
