@@ -27,8 +27,8 @@ set_tests_properties(client.compare client.console_compare client.instructions c
 # These keep more than one core busy. COST starts them first; later, two jobs are seldom free at once.
 set_tests_properties(client.console client.postgres PROPERTIES PROCESSORS 2 COST 1000)
 # A machine of two processors, in software. Two cores run four jobs (tools/report.py).
-set_tests_properties(client.vhost_guest client.nbd_guest client.ublk_guest client.csi_guest PROPERTIES PROCESSORS 4
-  LABELS "client;guest")
+set_tests_properties(client.vhost_guest client.nbd_guest client.ublk_guest client.csi_guest client.nbd_lost_guest
+  PROPERTIES PROCESSORS 4 LABELS "client;guest")
 math(EXPR longer "${seconds} + 700")
 # 6 GiB and 100,000 objects.
 set_tests_properties(client.console PROPERTIES TIMEOUT ${longer})
