@@ -9,6 +9,13 @@ if [ "${1:-}" = --editor ]; then
   ensure_packages build unit_tests editor
   exec "$python" tools/check_editor.py "${@:2}"
 fi
+case "$*" in
+  "" | --fix | --changed) ;;
+  *)
+    echo "usage: ./dev lint [--fix | --changed | --editor [PATH...]]" >&2
+    exit 2
+    ;;
+esac
 ensure_packages build test lint scripts fuzz
 mapfile -t sources < <(git ls-files --cached --others --exclude-standard -- '*.h' '*.cc')
 existing=()
