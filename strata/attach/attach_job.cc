@@ -32,13 +32,17 @@ constexpr std::chrono::seconds kConnectTime{20};
 constexpr std::chrono::seconds kInheritedLockTime{5};
 constexpr int kNbdDevices = 16;
 
-// The boot, and the process that connected the NBD device. Empty if the device is free.
-std::string connection_of(const std::string& device) {
+// The boot, and the process that connected the NBD device. Empty if the device is free. The inode of
+// the data folder keeps a copy of that folder from claiming the original's device.
+std::string connection_of(const std::string& device, const std::string& data) {
+  struct stat folder{};
+  if (stat(data.c_str(), &folder) != 0) return "";
   std::string boot;
   std::string process;
   std::ifstream("/proc/sys/kernel/random/boot_id") >> boot;
   std::ifstream("/sys/block" / fs::path(device).filename() / "pid") >> process;
-  return boot.empty() || process.empty() ? "" : fmt::format("{} {} {}\n", device, boot, process);
+  if (boot.empty() || process.empty()) return "";
+  return fmt::format("{} {} {} {}:{}\n", device, boot, process, folder.st_dev, folder.st_ino);
 }
 
 }  // namespace
@@ -211,14 +215,14 @@ Status AttachJob::note_connection(const std::string& device) {
   (void)files_.remove_file(path);
   TRY_ASSIGN(const auto file,
              files_.open(path, {.write = true, .create = true, .exclusive = true}));
-  const std::string connection = connection_of(device);
+  const std::string connection = connection_of(device, data_);
   return file->write_at(0, as_bytes(connection));
 }
 
 bool AttachJob::has_noted_connection() const {
   if (!known_ || known_->method != "nbd" || known_->device.empty()) return false;
   const auto note = io::read_file(files_, connection_note_path(), kKiB);
-  return note.ok() && !note->empty() && as_text(*note) == connection_of(known_->device);
+  return note.ok() && !note->empty() && as_text(*note) == connection_of(known_->device, data_);
 }
 
 std::string AttachJob::log_end() const {

@@ -14,6 +14,7 @@
 #include "common/base/wait_until.h"
 #include "strata/attach/helper_process.h"
 #include "strata/base/control_client.h"
+#include "strata/base/data_folder.h"
 #include "strata/routes/exports.h"
 
 namespace strata::app {
@@ -108,11 +109,13 @@ Result<bool> AttachJob::is_connection_lost() const {
   Result<bool> lost = false;
   // A server that starts, stops or is stopped holds its lock, and does not respond.
   const auto is_known = [&] {
-    const auto shown = call_route(data_, routes::kGetVolume, {volume_});
+    const auto shown = call_route(data_, routes::kGetVolume, {volume_}, kUndoTime);
     if (shown.ok() || shown.error().code == Code::kNotFound) {
       lost = !shown.ok() || !connected(*shown);
     } else if (shown.error().code != Code::kClosed) {
       lost = shown.error();
+    } else if (!is_data_folder(files_, data_)) {
+      lost = false;  // locking would make the file, which a server that is not root cannot open
     } else if (files_.lock(data_ + "/server.lock").ok()) {
       lost = true;
     } else {
@@ -121,6 +124,8 @@ Result<bool> AttachJob::is_connection_lost() const {
     return true;
   };
   if (wait_until(is_known, kUndoTime)) return lost;
+  // Another program holds the lock, such as a backup.
+  if (!has_running_server(files_, data_)) return false;
   return Error(Code::kBusy, "the server runs, but does not respond; the volume stays attached");
 }
 

@@ -40,6 +40,11 @@ echo kept > /mnt/d/kept
 mkdir /mnt/d/inner
 sync
 
+echo "A copy of the data folder has no claim to the device."
+cp -a $data /tmp/copy
+data=/tmp/copy ends strata volume detach db
+dd if=/mnt/d/data of=/dev/null bs=4k count=1 iflag=direct status=none
+
 echo "A refusal leaves the device connected."
 mount -t tmpfs tmpfs /mnt/d/inner
 exec 5< /mnt/d/kept
@@ -72,7 +77,14 @@ wait_for is_free
 expect "reused" "$(strata volume attach db --as nbd --mount /mnt/d)" /dev/nbd0
 ends strata volume detach other
 dd if=/mnt/d/data of=/dev/null bs=4k count=1 iflag=direct status=none
+
+echo "A backup that holds the lock is no server."
+kill -KILL $server
+wait $server || true
+exec 6< $data/server.lock
+flock 6
 strata volume detach db
+wait_for is_free
 """
 
 
