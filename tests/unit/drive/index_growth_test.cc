@@ -6,6 +6,7 @@
 
 #include "common/base/log.h"
 #include "objstore/store/local/drive/index.h"
+#include "tests/disk/faulty_file_system.h"
 #include "tests/disk/memory_file_system.h"
 #include "tests/support/index_access.h"
 
@@ -27,7 +28,7 @@ class IndexGrowth : public ::testing::Test {
   void open(uint64_t disk_bytes) {
     index_.reset();
     disk_.set_capacity(disk_bytes);
-    index_ = Index::open(disk_, "/index", cache_, [](const Error&) {}).value();
+    index_ = Index::open(faulty_, "/index", cache_, [](const Error&) {}).value();
   }
   static std::string key(char kind, size_t number) { return fmt::format("{}{:010}", kind, number); }
   void put(Table table, std::string_view name) {
@@ -46,6 +47,7 @@ class IndexGrowth : public ::testing::Test {
   }
 
   io::MemoryFileSystem disk_;
+  fault::FaultyFileSystem faulty_{disk_};
   IndexCache cache_{kMiB, kBudgetBytes};
   std::unique_ptr<Index> index_;
   std::map<uint64_t, uint64_t> seen_;
@@ -101,6 +103,23 @@ TEST_F(IndexGrowth, places_of_ascending_blobs_take_less_than_two_writes_each) {
     if (i % 100 == 0) table_bytes_seen();
   }
   EXPECT_LT(table_bytes_seen(), kBlobs * kPlaceBytes * 19 / 10);
+}
+
+// A whole key for each block of rows would take more than the cache.
+TEST_F(IndexGrowth, a_look_up_among_keys_with_a_long_common_prefix_reads_one_block) {
+  constexpr size_t kRows = 8'000;
+  constexpr size_t kStride = 4'943;
+  const auto name = [](size_t i) { return std::string(900, 'o') + key('/', i % kRows); };
+  open(kGiB);
+  for (size_t i = 0; i < kRows; ++i) put(Table::kRows, name(i));
+  tests::merge_tables(*index_);
+  const fault::FaultRule count_reads{.operation = fault::Operation::kRead,
+                                     .effect = fault::Effect::kDelay};
+  ASSERT_TRUE(faulty_.set_plan({.rules = {count_reads}}).ok());
+  for (size_t i = 0; i < kRows; ++i) {
+    ASSERT_EQ(index_->get(Table::kRows, name(i * kStride), Tier::kDisk)->value.size(), kRowBytes);
+  }
+  EXPECT_LT(faulty_.rule_hits().at(0), kRows * 11 / 10);
 }
 
 TEST_F(IndexGrowth, a_power_cut_among_flushes_for_memory_loses_no_write_of_any_table) {

@@ -17,6 +17,9 @@ namespace {
 constexpr uint32_t kTableVersion = 5;
 constexpr int kLevels = 7;
 constexpr int kRestartInterval = 16;
+// One entry in so many of a table's index has its whole key, and the others what differs. The index
+// must fit into the cache; a longer run saves little more, and a look-up walks along it.
+constexpr int kIndexRestartInterval = 8;
 constexpr double kFilterBitsPerKey = 10;
 
 // The end of a table file (RocksDB's table/format.cc). From version 6 on it has a second mark.
@@ -98,7 +101,7 @@ void pin_format(rocksdb::BlockBasedTableOptions& options) {
   options.block_align = false;
   options.use_delta_encoding = true;
   options.block_restart_interval = kRestartInterval;
-  options.index_block_restart_interval = 1;
+  options.index_block_restart_interval = kIndexRestartInterval;
   // One key of a block is found by its hash; walks use the restart points as ever.
   options.data_block_index_type = rocksdb::BlockBasedTableOptions::kDataBlockBinaryAndHash;
   // In small pieces: a lookup reads the piece that it needs, not a whole file's index.
