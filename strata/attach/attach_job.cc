@@ -32,8 +32,8 @@ constexpr std::chrono::seconds kConnectTime{20};
 constexpr std::chrono::seconds kInheritedLockTime{5};
 constexpr int kNbdDevices = 16;
 
-// The boot, and the process that connected the NBD device. Empty if the device is free. The inode of
-// the data folder keeps a copy of that folder from claiming the original's device.
+// The boot, and the process that connected the NBD device. Empty if the device is free. The inode
+// of the data folder keeps a copy of that folder from claiming the original's device.
 std::string connection_of(const std::string& device, const std::string& data) {
   struct stat folder{};
   if (stat(data.c_str(), &folder) != 0) return "";
