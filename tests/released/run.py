@@ -60,8 +60,8 @@ def unpack(commit: str, folder: pathlib.Path) -> bool:
 def command_of(folder: pathlib.Path, name: str, methods: set[str] | None) -> list[str]:
     """For one file of tests, or these tests in it."""
     python = SYSTEM_PYTHON if DEBIANS_PYTHON.fullmatch(name) else sys.executable
-    return [python, str(ROOT / "tools/run_unittest.py"), str(folder / f"tests/clients/{name}_test.py"),
-            *(f"-k*.{method}" for method in methods or ())]
+    return [python, str(HERE / "with_pidfd.py"), str(ROOT / "tools/run_unittest.py"),
+            str(folder / f"tests/clients/{name}_test.py"), *(f"-k*.{method}" for method in methods or ())]
 
 
 def serial_files(folder: pathlib.Path) -> set[str]:
