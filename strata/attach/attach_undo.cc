@@ -48,6 +48,8 @@ Status AttachJob::undo(bool force) {
     return finish_undo();
   }
   TRY_ASSIGN(const UniqueFd held, force ? fail_lost_requests() : Result<UniqueFd>(UniqueFd()));
+  // A server that did not respond to the caller may have gone on since. Its device works then.
+  if (force && !made_here_ && has_noted_connection()) force = !host::is_readable(known_->device);
   // Each step below would block on a stopped FUSE process, and a dead device has nothing to lose.
   if (const pid_t stopped = force ? stopped_file_server() : 0; stopped != 0) kill(stopped, SIGKILL);
   const std::string disk = store_.disk_path(volume_);
@@ -116,7 +118,7 @@ Result<bool> AttachJob::is_connection_lost() const {
       lost = shown.error();
     } else if (!is_data_folder(files_, data_)) {
       lost = false;  // locking would make the file, which a server that is not root cannot open
-    } else if (files_.lock(data_ + "/server.lock").ok()) {
+    } else if (files_.lock(server_lock_path(data_)).ok()) {
       lost = true;
     } else {
       return false;

@@ -28,6 +28,7 @@
 #include "strata/base/client_environment.h"
 #include "strata/base/comparison_package.h"
 #include "strata/base/control_client.h"
+#include "strata/base/data_folder.h"
 #include "strata/base/temporary_folder.h"
 #include "strata/base/terminal.h"
 #include "strata/options/listener_table.h"
@@ -256,7 +257,7 @@ bool PrivateServer::wait_until_ready() const {
 Status PrivateServer::launch() const {
   io::PosixFileSystem files;
   // A killed server holds its lock for a moment.
-  const auto is_free = [&] { return files.lock(data() + "/server.lock").ok(); };
+  const auto is_free = [&] { return files.lock(server_lock_path(data())).ok(); };
   if (!wait_until(is_free, kPrivateStartTime)) {
     return Error(Code::kTimeout, "the image's server does not respond; see " + log_path());
   }

@@ -15,10 +15,6 @@ std::string pid_path(const std::string& data) {
   return io::join_path(data, "server.pid");
 }
 
-std::string server_lock_path(const std::string& data) {
-  return io::join_path(data, "server.lock");
-}
-
 std::optional<uint64_t> noted_pid(io::FileSystem& files, const std::string& data) {
   const Result<ByteVector> text = read_file(files, pid_path(data), kPidFileBytesMax);
   return text.ok() ? parse_u64(trim_lines(as_text(*text))) : std::nullopt;
@@ -42,6 +38,10 @@ std::string volumes_path(const std::string& data) {
 
 std::string workers_path(const std::string& data) {
   return io::join_path(data, "workers");
+}
+
+std::string server_lock_path(const std::string& data) {
+  return io::join_path(data, "server.lock");
 }
 
 bool is_data_folder(io::FileSystem& files, const std::string& folder) {

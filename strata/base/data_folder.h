@@ -34,6 +34,7 @@ inline constexpr std::string_view kDataInUseReason = "data_in_use";
 [[nodiscard]] std::string control_socket_path(const std::string& data);
 [[nodiscard]] std::string volumes_path(const std::string& data);
 [[nodiscard]] std::string workers_path(const std::string& data);
+[[nodiscard]] std::string server_lock_path(const std::string& data);
 // Whether a server has ever used the folder.
 [[nodiscard]] bool is_data_folder(io::FileSystem& files, const std::string& folder);
 // A stopping server removes server.pid after it has closed its ports and drives.

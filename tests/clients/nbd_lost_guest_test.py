@@ -45,6 +45,15 @@ cp -a $data /tmp/copy
 data=/tmp/copy ends strata volume detach db
 dd if=/mnt/d/data of=/dev/null bs=4k count=1 iflag=direct status=none
 
+echo "A device that works is not forced away, although its server seems to be gone."
+mv $data/control.sock $data/server.lock /tmp
+exec 5< /mnt/d/kept
+if ends strata volume detach db 2> /tmp/refused; then echo "DETACHED WHILE IN USE"; exit 1; fi
+grep "is in use" /tmp/refused
+exec 5<&-
+mv /tmp/control.sock /tmp/server.lock $data
+dd if=/mnt/d/data of=/dev/null bs=4k count=1 iflag=direct status=none
+
 echo "A refusal leaves the device connected."
 mount -t tmpfs tmpfs /mnt/d/inner
 exec 5< /mnt/d/kept
