@@ -100,11 +100,11 @@ void AttachJob::keep_for_later(host::Attachment undone) {
   (void)save_undone(std::move(undone));
 }
 
-// A broken attachment's device cannot be read. If it can, its number has gone to another disk, as
-// after a reboot.
+// Where no note decides: a broken attachment's device cannot be read. If it can, its number has
+// gone to another disk, as after a reboot.
 bool AttachJob::owns_recorded_device(bool force) const {
   if (!known_ || known_->device.empty()) return false;
-  return made_here_ || !force || !host::is_readable(known_->device);
+  return made_here_ || !force || has_noted_connection() || !host::is_readable(known_->device);
 }
 
 Result<bool> AttachJob::is_connection_lost() const {

@@ -54,6 +54,15 @@ exec 5<&-
 mv /tmp/control.sock /tmp/server.lock $data
 dd if=/mnt/d/data of=/dev/null bs=4k count=1 iflag=direct status=none
 
+echo "A device whose reads fail now and then is not taken for another disk's."
+for seed in $(seq 8); do
+  strata volume set db --layer fault:on=read,probability=0.5,seed=$seed
+  strata volume detach db
+  expect "mounts with seed $seed" "$(grep -c /mnt/d /proc/mounts)" 0
+  strata volume set db --layer none
+  strata volume attach db --as nbd --mount /mnt/d
+done
+
 echo "A refusal leaves the device connected."
 mount -t tmpfs tmpfs /mnt/d/inner
 exec 5< /mnt/d/kept
