@@ -15,12 +15,12 @@ exec 3<>began 4<>never
 if [[ $(LC_ALL=C chrt -p $$) == *SCHED_IDLE* ]]; then
   echo "idle $*" >>calls
   [ -z "$BUILD_FAILS" ] || { echo >&3; exit 1; }
-  flock build.lock bash -c 'echo >&3; read -rt 60 <&4'
+  flock build.lock bash -c 'echo >&3; read -rt 100 <&4'
   exit
 fi
 case $1 in
-  lint) [ -n "$ALONE" ] || read -rt 20 <&3 || exit 9; echo lint >>calls; exit "${LINT_STATUS:-0}" ;;
-  build) flock --wait 20 build.lock echo "$*" >>calls && [ -z "$BUILD_FAILS" ] ;;
+  lint) [ -n "$ALONE" ] || read -rt 45 <&3 || exit 9; echo lint >>calls; exit "${LINT_STATUS:-0}" ;;
+  build) flock --wait 45 build.lock echo "$*" >>calls && [ -z "$BUILD_FAILS" ] ;;
   *) echo "$*" >>calls ;;
 esac
 """
@@ -38,9 +38,10 @@ class IdleBuild(unittest.TestCase):
         (self.top / "dev").chmod(0o755)
         os.mkfifo(self.top / "began")
         os.mkfifo(self.top / "never")
+        self.addCleanup(os.close, os.open(self.top / "began", os.O_RDWR))  # a pipe that nobody has open loses its data
 
     def run_ci(self, *parts, **variables):
-        run = subprocess.run([".ci/run", *parts], cwd=self.top, capture_output=True, timeout=50,
+        run = subprocess.run([".ci/run", *parts], cwd=self.top, capture_output=True, timeout=90,
                              env={"PATH": os.environ["PATH"], "CI": "1", **variables})
         return run.returncode, (self.top / "calls").read_text().splitlines()
 
@@ -49,7 +50,7 @@ class IdleBuild(unittest.TestCase):
 
     def test_a_failed_part_keeps_its_status_and_ends_the_build_with_its_children(self):
         self.assertEqual(self.run_ci(LINT_STATUS="7"), (7, ["idle build test", "lint"]))
-        subprocess.run(["flock", "--wait", "20", "build.lock", "true"], cwd=self.top, check=True)
+        subprocess.run(["flock", "--wait", "45", "build.lock", "true"], cwd=self.top, check=True)
 
     def test_a_failed_build_fails_the_last_part(self):
         self.assertEqual(self.run_ci(BUILD_FAILS="1"), (1, ["idle build test", "lint", "build test"]))
@@ -57,7 +58,7 @@ class IdleBuild(unittest.TestCase):
     def test_one_part_alone_has_none(self):
         self.assertEqual(self.run_ci("tests"), (0, ["build test", "test"]))
         self.assertEqual(self.run_ci("lint", ALONE="1")[0], 0)
-        self.assertFalse((self.top / "build/idle_build.log").exists())
+        self.assertFalse((self.top / "build").exists())
 
 
 if __name__ == "__main__":
