@@ -5,10 +5,12 @@ import os
 import pathlib
 import re
 import subprocess
+import threading
+import time
 
 from ceph_cluster import POOL
 from kill_load import Lost
-from strata_server import has_sanitizer, wait_for
+from strata_server import has_sanitizer
 
 MIB = 1 << 20
 # What may stay. A drive keeps files for its log; a server keeps caches, and connections to an outside S3 or to Ceph.
@@ -17,6 +19,8 @@ MEMORY_KEPT = 96 * MIB
 DESCRIPTORS_KEPT = 24
 RETURN_SECONDS = 60
 RETURN_SECONDS_ON_CEPH = 240  # what a dead server left is removed "in a minute or two"
+# A server returns free memory once it is idle, below a tenth of a core. Fast polls over TLS can keep it above that.
+POLL_SECONDS = 1
 
 
 def space_used(folder):
@@ -72,8 +76,9 @@ class Resources:
         return re.findall(r"\b(?:body|rbd_data)\.\S+", run.stdout)
 
     def check_returned(self, snapshots):
-        try:
-            wait_for(lambda: not any(self.kept(snapshots)),
-                     RETURN_SECONDS_ON_CEPH if self.system.cluster else RETURN_SECONDS, "everything to be freed")
-        except TimeoutError as late:
-            raise Lost(f"{late}; kept: {'; '.join(self.kept(snapshots))}") from late
+        seconds = RETURN_SECONDS_ON_CEPH if self.system.cluster else RETURN_SECONDS
+        deadline = time.monotonic() + seconds
+        while kept := list(self.kept(snapshots)):
+            if time.monotonic() > deadline:
+                raise Lost(f"waited {seconds} s for everything to be freed; kept: {'; '.join(kept)}")
+            threading.Event().wait(POLL_SECONDS)  # between two polls
