@@ -28,7 +28,7 @@ def has_sanitizer():
     return b"__asan_init" in program or b"__tsan_init" in program
 
 
-def wait_for(condition, seconds, what):
+def wait_for(condition, seconds, what, interval=0.02):
     """Polls the condition until it gives something true; the deadline is an error."""
     deadline = time.monotonic() + seconds
     while True:
@@ -37,7 +37,7 @@ def wait_for(condition, seconds, what):
             return value
         if time.monotonic() > deadline:
             raise TimeoutError(f"waited {seconds} s for {what}")
-        threading.Event().wait(0.02)  # between two polls; the condition is what is waited for
+        threading.Event().wait(interval)  # between two polls; the condition is what is waited for
 
 
 def nobody_listens(path):

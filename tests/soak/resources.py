@@ -5,12 +5,10 @@ import os
 import pathlib
 import re
 import subprocess
-import threading
-import time
 
 from ceph_cluster import POOL
 from kill_load import Lost
-from strata_server import has_sanitizer
+from strata_server import has_sanitizer, wait_for
 
 MIB = 1 << 20
 # What may stay. A drive keeps files for its log; a server keeps caches, and connections to an outside S3 or to Ceph.
@@ -76,9 +74,9 @@ class Resources:
         return re.findall(r"\b(?:body|rbd_data)\.\S+", run.stdout)
 
     def check_returned(self, snapshots):
-        seconds = RETURN_SECONDS_ON_CEPH if self.system.cluster else RETURN_SECONDS
-        deadline = time.monotonic() + seconds
-        while kept := list(self.kept(snapshots)):
-            if time.monotonic() > deadline:
-                raise Lost(f"waited {seconds} s for everything to be freed; kept: {'; '.join(kept)}")
-            threading.Event().wait(POLL_SECONDS)  # between two polls
+        try:
+            wait_for(lambda: not any(self.kept(snapshots)),
+                     RETURN_SECONDS_ON_CEPH if self.system.cluster else RETURN_SECONDS, "everything to be freed",
+                     interval=POLL_SECONDS)
+        except TimeoutError as late:
+            raise Lost(f"{late}; kept: {'; '.join(self.kept(snapshots))}") from late
