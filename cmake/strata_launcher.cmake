@@ -16,6 +16,9 @@ if(STRATA_CCACHE)
     list(APPEND launcher CCACHE_PCH_EXTSUM=1)  # see strata_precompiled.cmake
     # CMake's own form passes the path by -Xclang, where ccache does not make it relative.
     set(CMAKE_CXX_COMPILE_OPTIONS_USE_PCH -include <PCH_HEADER>)
+  elseif(CMAKE_CXX_COMPILER_ID STREQUAL "GNU")
+    # ccache goes by the compiler's name. If that is a script called c++, checkouts would share no objects.
+    list(APPEND launcher CCACHE_COMPILERTYPE=gcc)
   endif()
   # Checkouts share objects. But ccache 4.7 leaves a path that needs escaping in the dependency file, and another
   # checkout would then watch this one's sources for changes in place of its own.
