@@ -18,8 +18,9 @@ run_target() {
   rm -rf "$work/found" "$work/result"
   mkdir -p "$work/corpus" "$work/found"
   [ -d "tests/fuzz/corpus/$target" ] && seeds=("tests/fuzz/corpus/$target")
+  # By default libFuzzer lengthens its inputs so slowly that a slow target may never get one that does anything.
   timeout $((seconds * 3 + 60)) "build/fuzz/tests/fuzz/$target" "$work/corpus" "${seeds[@]}" \
-    -max_total_time="$seconds" -timeout=10 -rss_limit_mb=2048 -max_len=65536 -print_final_stats=1 \
+    -max_total_time="$seconds" -timeout=10 -rss_limit_mb=2048 -max_len=65536 -len_control=0 -print_final_stats=1 \
     -artifact_prefix="$work/found/" >"$work/log" 2>&1 || status=$?
   if [ "$target" = must_fail_fuzz ]; then
     # The harness itself is on trial: a run that finds nothing here would find nothing anywhere.
