@@ -1,6 +1,7 @@
 """./dev test --readme: a new user types the README on a fresh Debian 12. See README.md."""
 
 import argparse
+import contextlib
 import os
 import pathlib
 import re
@@ -42,6 +43,9 @@ class Terminal:
         return self
 
     def __exit__(self, *_):
+        # The CPU time of its commands is counted only if the shell ends by itself, at the end of its input.
+        with contextlib.suppress(subprocess.TimeoutExpired):
+            self.shell.communicate(timeout=10)
         self.shell.kill()
         self.shell.wait(60)
 
