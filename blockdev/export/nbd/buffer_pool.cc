@@ -18,23 +18,30 @@ constexpr uint64_t kKeptDivisor = 8;
 }  // namespace
 
 BufferPool::BufferPool(uint64_t bytes_max, ring::Ring& ring, MemoryAccount* memory) noexcept
-    : bytes_max_(bytes_max),
-      kept_bytes_max_(std::min(kKeptBytesMax, bytes_max / kKeptDivisor)),
+    : kept_bytes_max_(std::min(kKeptBytesMax, bytes_max / kKeptDivisor)),
       ring_(ring),
       memory_(memory) {
   if (large_.bytes > bytes_max / kKeptDivisor) large_.buffer_bytes_max = 0;
 }
 
-// Small buffers are never refused, and a pool with no buffer in use must be able to make progress.
-bool BufferPool::charge(uint64_t bytes) noexcept {
-  if (memory_ == nullptr || memory_->take(bytes)) return true;
-  if (bytes > kGuaranteedBytes) return bytes_out_ == 0 && memory_->take_over_limit(bytes);
+bool BufferPool::charge(uint64_t bytes, Charge how) noexcept {
+  if (memory_ == nullptr) return true;
+  if (bytes > kSmallBytesMax) {
+    if (how == Charge::kOverLimit) return memory_->take_over_limit(bytes);
+    return how == Charge::kWithinLimit && memory_->take(bytes);
+  }
   memory_->take_always(bytes);
   return true;
 }
 
 void BufferPool::discharge(uint64_t bytes) noexcept {
   if (memory_ != nullptr) memory_->give_back(bytes);
+}
+
+// An idle buffer that kept the process over its limit would stop all requests of other sizes.
+bool BufferPool::may_keep(uint64_t bytes) const noexcept {
+  if (kept_bytes_ + bytes > kept_bytes_max_) return false;
+  return memory_ == nullptr || (!memory_->is_short() && memory_->taken() <= memory_->capacity());
 }
 
 size_t BufferPool::class_of(uint64_t bytes) noexcept {
@@ -93,42 +100,33 @@ std::byte* BufferPool::take_from(Arena& arena, size_t index) noexcept {
   return buffer;
 }
 
-std::byte* BufferPool::take(uint64_t bytes) noexcept {
+std::byte* BufferPool::take(uint64_t bytes, Charge how) noexcept {
   const size_t index = class_of(bytes);
   const uint64_t size = kBufferBytesMin << index;
   Arena& arena = size <= small_.buffer_bytes_max ? small_ : large_;
   if (size <= arena.buffer_bytes_max) {
-    if (std::byte* const buffer = take_from(arena, index)) {
-      bytes_out_ += size;
-      return buffer;
-    }
+    if (std::byte* const buffer = take_from(arena, index)) return buffer;
   }
   if (!kept_[index].empty()) {
     std::byte* const buffer = kept_[index].back().release();
     kept_[index].pop_back();
     kept_bytes_ -= size;
-    bytes_out_ += size;
     return buffer;
   }
-  if (!charge(size)) return nullptr;
+  if (!charge(size, how)) return nullptr;
   auto* const buffer = static_cast<std::byte*>(std::aligned_alloc(kBufferBytesMin, size));
-  if (buffer == nullptr) {
-    discharge(size);
-    return nullptr;
-  }
-  bytes_out_ += size;
+  if (buffer == nullptr) discharge(size);
   return buffer;
 }
 
 void BufferPool::give_back(std::byte* buffer, uint64_t bytes) noexcept {
   const size_t index = class_of(bytes);
   const uint64_t size = kBufferBytesMin << index;
-  bytes_out_ -= size;
   for (Arena* arena : {&small_, &large_}) {
     if (arena->holds(buffer)) return arena->unused[index].push_back(buffer);
   }
   std::unique_ptr<std::byte, Free> owned(buffer);
-  if (kept_bytes_ + size > kept_bytes_max_ || (memory_ != nullptr && memory_->is_short())) {
+  if (!may_keep(size)) {
     owned.reset();
     return discharge(size);
   }

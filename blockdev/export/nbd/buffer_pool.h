@@ -5,13 +5,7 @@
 // from a second arena, on huge pages if available, so 1 MiB is a few disk segments and not 256.
 //
 // Sizes are powers of two from 4 KiB to 32 MiB. In steady state the allocator is not called. At
-// most kKeptBytesMax of idle buffers are kept. About bytes_max are in use at a time, provided that
-// callers check may_take() before they allocate for a client.
-//
-// Fair shares: a connection may hold up to a third as much as remains free. So a lone connection
-// gets a quarter of the total, and many greedy ones still leave capacity for new ones. Each is
-// guaranteed kGuaranteedBytes, and a reserve serves the first request of a connection that holds
-// nothing.
+// most kKeptBytesMax of idle buffers are kept. BufferQuota decides who gets a buffer.
 //
 // Thread rule: one thread.
 #pragma once
@@ -39,43 +33,25 @@ class BufferPool {
   static constexpr uint64_t kArenaBufferBytesMax = 128 * kKiB;
   static constexpr uint64_t kLargeArenaBytes = 16 * kMiB;
   static constexpr uint64_t kLargeArenaBufferBytesMax = 2 * kMiB;
-  // Guaranteed to each connection: 32 requests of 4 KiB.
-  static constexpr uint64_t kGuaranteedBytes = 128 * kKiB;
+  // Buffers of up to this size are charged whatever the process's limit says.
+  static constexpr uint64_t kSmallBytesMax = 128 * kKiB;
 
-  // bytes_max: at least kPayloadBytesMax. ring: the thread's. memory: the account that allocations
-  // are charged to, or null. Both outlive this.
+  // How much take() may charge to the process for a larger buffer, if no idle one fits.
+  enum class Charge : uint8_t { kNone, kWithinLimit, kOverLimit };
+
+  // bytes_max: about the most that will be in use. ring: the thread's. memory: the account that
+  // allocations are charged to, or null. Both outlive this.
   BufferPool(uint64_t bytes_max, ring::Ring& ring, MemoryAccount* memory) noexcept;
   ~BufferPool() { close_arenas(); }
   BufferPool(const BufferPool&) = delete;
   BufferPool& operator=(const BufferPool&) = delete;
 
-  // Allowed beyond the limit, so that the largest request fits beside others' guaranteed bytes.
-  static constexpr uint64_t kSlackBytes = 4 * kMiB;
-  // A first request of up to kFirstBytes may exceed the limit by 1/kReserveDivisor of it: clients
-  // that hold much and read no replies must not lock out the next one.
-  static constexpr uint64_t kFirstBytes = kMiB;
-  static constexpr uint64_t kReserveDivisor = 4;
-
-  // Whether a connection that holds `held` bytes may take `more`, when `out` of `bytes_max` are in
-  // use. If it holds nothing it may take all that is left, because one request can be that large.
-  [[nodiscard]] static bool is_fair(uint64_t held, uint64_t more, uint64_t out,
-                                    uint64_t bytes_max) noexcept {
-    if (held + more <= kGuaranteedBytes) return true;
-    if (held == 0) {
-      const uint64_t reserve = more <= kFirstBytes ? bytes_max / kReserveDivisor : kSlackBytes;
-      return out + more <= bytes_max + reserve;
-    }
-    return 3 * held + more + out <= bytes_max;
-  }
-  [[nodiscard]] bool may_take(uint64_t held, uint64_t more) const noexcept {
-    return is_fair(held, more, bytes_out_, bytes_max_);
-  }
   // What a request of `bytes` (1 to kPayloadBytesMax) occupies.
   [[nodiscard]] static uint64_t occupied(uint64_t bytes) noexcept;
 
   // Returns occupied(bytes) uninitialized bytes; nullptr if the process's memory budget or the
   // system's memory is exhausted.
-  [[nodiscard]] std::byte* take(uint64_t bytes) noexcept;
+  [[nodiscard]] std::byte* take(uint64_t bytes, Charge how) noexcept;
   void give_back(std::byte* buffer, uint64_t bytes) noexcept;
   // Frees the idle buffers. None may be in use.
   void release() noexcept;
@@ -103,18 +79,17 @@ class BufferPool {
   };
   [[nodiscard]] std::byte* take_from(Arena& arena, size_t index) noexcept;
   void open_arena(Arena& arena) noexcept;
-  [[nodiscard]] bool charge(uint64_t bytes) noexcept;
+  [[nodiscard]] bool charge(uint64_t bytes, Charge how) noexcept;
   void discharge(uint64_t bytes) noexcept;
+  [[nodiscard]] bool may_keep(uint64_t bytes) const noexcept;
   void close_arenas() noexcept;
 
   std::array<std::vector<std::unique_ptr<std::byte, Free>>, kClasses> kept_;
-  const uint64_t bytes_max_;
   const uint64_t kept_bytes_max_;
   ring::Ring& ring_;
   MemoryAccount* const memory_;
   Arena small_{.bytes = kArenaBytes, .buffer_bytes_max = kArenaBufferBytesMax};
   Arena large_{.bytes = kLargeArenaBytes, .buffer_bytes_max = kLargeArenaBufferBytesMax};
-  uint64_t bytes_out_ = 0;
   uint64_t kept_bytes_ = 0;
 };
 

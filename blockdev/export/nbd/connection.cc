@@ -99,13 +99,7 @@ Connection::~Connection() {
   writer_.reset();
   queue_.reset();
   if (async_lease_) context_.async_leases.give_back(std::move(lease_));
-  for (Slot& slot : slots_) {
-    if (slot.memory != nullptr) {
-      *export_bytes_ -= slot.memory_bytes;
-      context_.buffers.give_back(slot.memory, slot.memory_bytes);
-    }
-    if (slot.chunks != nullptr) context_.buffers.give_back(slot.chunks, kChunkMemoryBytes);
-  }
+  for (Slot& slot : slots_) free_buffers(slot);
 }
 
 bool Connection::finished() const noexcept {
@@ -170,7 +164,7 @@ bool Connection::is_over(bool starving) noexcept {
   if (context_.now >= end) return true;
   const SteadyTime short_end = progress_ + options.short_stall_time;
   if (context_.now >= short_end) {
-    if (starving && buffer_bytes_ > BufferPool::kGuaranteedBytes) return true;
+    if (starving && quota_.held() > BufferQuota::kGuaranteedBytes) return true;
     set_due(std::min(end, context_.now + options.short_stall_time));
   } else {
     set_due(std::min(end, short_end));
@@ -274,7 +268,7 @@ void Connection::feed_handshake() noexcept {
   lease_ = negotiation_->take_lease();
   use_ = negotiation_->take_use();
   async_lease_ = context_.exports.may_wait(negotiation_->export_name());
-  export_bytes_ = &context_.export_bytes[use_->name()];
+  context_.buffers.add(quota_, use_->name());
   requested_name_ = negotiation_->export_name();
   capabilities_ = negotiation_->capabilities();
   auto queue = lease_->device().open_queue(context_.ring);
@@ -339,7 +333,7 @@ MutableBytes Connection::receive_space() noexcept {
 // disk that is at work should get its next requests at once.
 bool Connection::pauses() noexcept {
   if (pause_timer_.position != ring::Timer::kNotSet) return true;
-  const bool large = last_received_bytes_ >= kReceiveBytes || buffer_bytes_ >= kReceiveBytes;
+  const bool large = last_received_bytes_ >= kReceiveBytes || quota_.held() >= kReceiveBytes;
   if (large || in_device_ > 0 || !pause_.begin()) return false;
   context_.ring.set_timer(pause_timer_, context_.now + ReceivePause::kLength);
   return true;
@@ -363,7 +357,7 @@ void Connection::receive() noexcept {
 void Connection::close(std::string_view why) noexcept {
   if (state_ == State::kClosed) return;
   state_ = State::kClosed;
-  release_priority();
+  context_.buffers.withdraw(quota_);
   set_due(SteadyTime::max());
   // Ends the receive and the send that the kernel may hold.
   ::shutdown(socket_.get(), SHUT_RDWR);

@@ -16,7 +16,7 @@
 //
 // Bounds: requests_in_flight_max slots, made once; a slot is free again when its reply has been
 // sent, so a client that does not read its replies is not read from either. Payload buffers up to
-// buffer_bytes_max, and a fair share of its thread's part of memory_bytes_max; a request waits in
+// buffer_bytes_max, and as BufferQuota allows; a request waits in
 // the receive buffer until it fits. A client that stops in the middle of a payload, or of reading a
 // reply, is closed after stall_time, or after short_stall_time if it holds what others wait for.
 //
@@ -27,14 +27,13 @@
 
 #include <array>
 #include <cstdint>
-#include <map>
 #include <memory>
 #include <optional>
 #include <string>
 #include <vector>
 
 #include "blockdev/device/export_table.h"
-#include "blockdev/export/nbd/buffer_pool.h"
+#include "blockdev/export/nbd/buffer_quota.h"
 #include "blockdev/export/nbd/busy_poll.h"
 #include "blockdev/export/nbd/foreign_client.h"
 #include "blockdev/export/nbd/instruments.h"
@@ -50,9 +49,6 @@
 namespace strata::nbd {
 
 class Connection;
-
-// Buffer bytes held by one thread's connections, by export. Entries of 0 bytes may remain.
-using ExportBytes = std::map<std::string, uint64_t, std::less<>>;
 
 // The connections that have something to do in this turn of the loop.
 class PumpList {
@@ -70,17 +66,14 @@ class PumpList {
 // The thread and server state that a connection uses. All of it outlives the connection.
 struct ConnectionContext {
   ring::Ring& ring;
-  BufferPool& buffers;
+  BufferQuota& buffers;
   PumpList& pumps;
   device::ExportTable& exports;
   Instruments& instruments;
   const ServerOptions& options;
   SteadyTime& next_due;   // when the thread next checks for timeouts
   const SteadyTime& now;  // sampled once per loop iteration
-  bool& starved;          // a connection waits for buffers that others of the thread hold
-  uint64_t& priority_id;  // a starved connection that gets buffers first; 0: none
   ExportConnections& uses;
-  ExportBytes& export_bytes;
   AsyncLeases& async_leases;
   GreetingDelay& greeting_delay;
   BusyPoll& busy_poll;
@@ -135,8 +128,7 @@ class Connection {
   struct Slot : device::IoRequest {
     Connection* connection = nullptr;
     Slot* next = nullptr;         // in the list of free slots or of replies
-    std::byte* memory = nullptr;  // its payload, or its extents
-    uint64_t memory_bytes = 0;
+    BufferQuota::Buffer memory;   // its payload, or its extents
     std::byte* chunks = nullptr;  // kChunkMemoryBytes: iovecs, then what they point at
     uint64_t cookie = 0;
     uint64_t payload_received = 0;
@@ -172,8 +164,6 @@ class Connection {
     return receiving_ == nullptr && available() >= request_bytes_;
   }
   void set_due(SteadyTime due) noexcept;
-  void starve() noexcept;
-  void release_priority() noexcept;
 
   // connection_shutdown.cc: hang-ups, server shutdown and write ordering
   void drain() noexcept;
@@ -212,8 +202,8 @@ class Connection {
   void start(Slot& slot, const RequestHeader& header, const Validation& validation) noexcept;
   void start_status(Slot& slot) noexcept;
   void submit(Slot& slot) noexcept;
-  [[nodiscard]] bool may_take(uint64_t bytes) noexcept;
-  void give_memory(Slot& slot, std::byte* memory, uint64_t bytes) noexcept;
+  [[nodiscard]] BufferQuota::Buffer take_buffer(uint64_t bytes) noexcept;
+  void free_buffers(Slot& slot) noexcept;
   [[nodiscard]] Slot* take_slot() noexcept;
   void free_slot(Slot& slot) noexcept;
   void completed(Slot& slot, int32_t error) noexcept;
@@ -290,7 +280,6 @@ class Connection {
   bool turn_known_ = false;  // Writer::turn() returned kGo for all received requests
   bool waited_ = false;      // the last pump left requests waiting; no reply was sent since
   bool probing_ = false;     // requests wait until a reply has been sent
-  uint64_t* export_bytes_ = nullptr;  // of its export on this thread
   // Declared before the queue, which must be destroyed before the device is released.
   std::unique_ptr<device::ExportLease> lease_;
   bool async_lease_ = false;  // it is given back by async_leases
@@ -311,7 +300,7 @@ class Connection {
   Refusal refused_;
   uint64_t drain_bytes_ = 0;  // of its payload, still to come
   uint32_t refusals_ = 0;     // logged
-  uint64_t buffer_bytes_ = 0;
+  BufferQuota::Client quota_{[this] { context_.pumps.add(*this); }};
   uint32_t in_device_ = 0;
   uint32_t slots_taken_ = 0;
 };

@@ -52,7 +52,7 @@ void Connection::watch_end() noexcept {
 void Connection::drain() noexcept {
   if (state_ != State::kTransmission) return;
   state_ = State::kDraining;
-  release_priority();
+  context_.buffers.withdraw(quota_);
   set_due(std::min(close_by_, context_.now + kDrainTime));
   if (receive_op_.started) context_.ring.cancel(receive_op_);
   context_.pumps.add(*this);

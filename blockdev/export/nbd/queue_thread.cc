@@ -34,8 +34,7 @@ QueueThread::QueueThread(ServerShared& shared, std::unique_ptr<ring::Ring> ring,
     : shared_(shared),
       ring_(std::move(ring)),
       dispatch_(std::move(dispatch)),
-      buffers_(per_thread_share(shared.options.memory_bytes_max, shared.options), *ring_,
-               shared.options.memory) {
+      buffers_(shared.options, *ring_, shared.memory_turns) {
   for (Listener& listener : listeners) {
     auto accept = std::make_unique<Accept>();
     accept->thread = this;
@@ -99,7 +98,8 @@ void QueueThread::run() {
   arm_accepts();
   while (!stopped()) {
     // Memory released elsewhere in the process does not wake this thread, so poll.
-    const SteadyTime retry_at = priority_id_ != 0 ? now_ + kBufferPollInterval : SteadyTime::max();
+    const SteadyTime retry_at =
+        buffers_.has_queued() ? now_ + kBufferPollInterval : SteadyTime::max();
     const SteadyTime until = busy_poll_.polls(now_) ? now_ : std::min(next_due_, retry_at);
     const Status turn = ring_->run_once(Deadline::at(until));
     CHECK(turn.ok(), turn.ok() ? std::string() : turn.error().message);
@@ -123,11 +123,11 @@ void QueueThread::pump() {
 
 // Retries connections that wait for buffers, since others may have released some.
 void QueueThread::retry_starved() {
-  if (std::exchange(starved_, false)) {
+  if (buffers_.was_short()) {
     for (const auto& connection : connections_) pumps_.add(*connection);
     pump();
   }
-  report_memory_wait(priority_id_ != 0);
+  report_memory_wait(buffers_.has_queued());
 }
 
 // Reports the wait to the memory account, so that stalled holders of memory learn of it.
@@ -160,10 +160,7 @@ void QueueThread::take_inbox() {
                                     shared_.options,
                                     next_due_,
                                     now_,
-                                    starved_,
-                                    priority_id_,
                                     shared_.uses,
-                                    export_bytes_,
                                     shared_.async_leases,
                                     shared_.greeting_delay,
                                     busy_poll_};
@@ -199,7 +196,7 @@ void QueueThread::close_due(SteadyTime now) {
   }
   next_due_ = std::min(next_due_, retry_accept_);
   const MemoryAccount* const memory = shared_.options.memory;
-  const bool starving = priority_id_ != 0 || (memory != nullptr && memory->is_short());
+  const bool starving = buffers_.has_queued() || (memory != nullptr && memory->is_short());
   for (const auto& connection : connections_) {
     if (connection->due() <= now && connection->is_over(starving)) {
       connection->close("it took too long");
@@ -217,9 +214,7 @@ void QueueThread::destroy(Connection& connection) {
   connections_[index]->index_ = index;
   connections_.pop_back();
   shared_.connections.fetch_sub(1, std::memory_order_relaxed);
-  if (!connections_.empty()) return;
-  buffers_.release();
-  export_bytes_.clear();
+  if (connections_.empty()) buffers_.release();
 }
 
 void QueueThread::arm_accepts() {

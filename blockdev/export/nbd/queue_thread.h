@@ -13,7 +13,7 @@
 #include <thread>
 #include <vector>
 
-#include "blockdev/export/nbd/buffer_pool.h"
+#include "blockdev/export/nbd/buffer_quota.h"
 #include "blockdev/export/nbd/connection.h"
 #include "common/base/mutex.h"
 #include "common/base/thread_checker.h"
@@ -35,6 +35,7 @@ struct ServerShared {
   ExportConnections uses;
   AsyncLeases async_leases;
   GreetingDelay greeting_delay;
+  MemoryTurns memory_turns;
   std::atomic<uint32_t> connections{0};
   std::atomic<uint64_t> next_id{1};
 };
@@ -89,16 +90,13 @@ class QueueThread {
   ThreadChecker own_thread_;
   std::vector<std::unique_ptr<Accept>> accepts_ GUARDED_BY(own_thread_);
   SteadyTime retry_accept_ GUARDED_BY(own_thread_) = SteadyTime::max();
-  BufferPool buffers_ GUARDED_BY(own_thread_);
-  ExportBytes export_bytes_ GUARDED_BY(own_thread_);
+  BufferQuota buffers_ GUARDED_BY(own_thread_);
   PumpList pumps_ GUARDED_BY(own_thread_);
   BusyPoll busy_poll_;
   std::vector<std::unique_ptr<Connection>> connections_ GUARDED_BY(own_thread_);
   SteadyTime next_due_ GUARDED_BY(own_thread_) = SteadyTime::max();
   SteadyTime now_ GUARDED_BY(own_thread_){};
-  bool starved_ GUARDED_BY(own_thread_) = false;      // a connection waits for buffers
-  uint64_t priority_id_ GUARDED_BY(own_thread_) = 0;  // the connection that gets buffers first
-  bool wants_ GUARDED_BY(own_thread_) = false;        // waiting, as reported to the MemoryAccount
+  bool wants_ GUARDED_BY(own_thread_) = false;  // waiting, as reported to the MemoryAccount
   bool stopping_ GUARDED_BY(own_thread_) = false;
 
   Mutex mutex_;

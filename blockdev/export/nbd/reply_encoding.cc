@@ -148,7 +148,7 @@ uint32_t Connection::encode_read_chunk(std::byte* to, const Slot& slot, uint16_t
 // carries the rest. False if there is no memory for the headers.
 bool Connection::split_read(Slot& slot) noexcept {
   constexpr size_t kChunksMax = kChunkMemoryBytes / (2 * sizeof(iovec) + kChunkHeaderBytesMax);
-  std::byte* const memory = context_.buffers.take(kChunkMemoryBytes);
+  std::byte* const memory = context_.buffers.take_for_reply(kChunkMemoryBytes);
   if (memory == nullptr) return false;
   slot.chunks = memory;
   auto* const parts = reinterpret_cast<iovec*>(memory);
@@ -179,7 +179,7 @@ void Connection::reply_to_block_status(Slot& slot) noexcept {
   const size_t count = slot.extent_count;
   CHECK(count > 0 && count <= slot.extents.size(), "a block status without extents");
   static_assert(sizeof(device::Extent) == 16);
-  std::byte* to = slot.memory;
+  std::byte* to = slot.memory.data;
   for (size_t i = 0; i < count; ++i) {
     const device::Extent extent = slot.extents[i];
     const uint32_t state = (extent.hole ? kStateHole : 0) | (extent.zero ? kStateZero : 0);
@@ -194,7 +194,7 @@ void Connection::reply_to_block_status(Slot& slot) noexcept {
       to += 8;
     }
   }
-  const auto body = static_cast<uint64_t>(to - slot.memory);
+  const auto body = static_cast<uint64_t>(to - slot.memory.data);
   const uint64_t prefix = session_.extended ? 8 : 4;
   std::byte* at = slot.reply.data();
   at += encode_chunk(at, session_.extended, kChunkDone,
@@ -203,7 +203,7 @@ void Connection::reply_to_block_status(Slot& slot) noexcept {
   store_big(at, kAllocationContextId);
   if (session_.extended) store_big(at + 4, static_cast<uint32_t>(count));
   slot.reply_bytes = static_cast<uint32_t>(at + prefix - slot.reply.data());
-  slot.buffer = MutableBytes(slot.memory, body);
+  slot.buffer = MutableBytes(slot.memory.data, body);
   slot.body_bytes = body;
   slot.part_count = 0;
   push_reply(slot);

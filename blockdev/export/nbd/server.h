@@ -40,7 +40,7 @@ struct ServerOptions {
   // free.
   uint64_t buffer_bytes_max = uint64_t{64} * 1024 * 1024;
   // Bytes of request buffers of all connections together, shared equally by the threads, each of
-  // which gets at least 32 MiB. A connection has a fair share of its thread's; see buffer_pool.h.
+  // which gets at least 32 MiB. A connection has a fair share of its thread's; see buffer_quota.h.
   uint64_t memory_bytes_max = uint64_t{1024} * 1024 * 1024;
   // The same for the connections of one export; 0: only the global limit applies.
   uint64_t export_bytes_max = 0;

@@ -90,27 +90,27 @@ bool Connection::take_request() noexcept {
   if (validation.error != 0) return refuse(*header, validation);
   if (discards_replies_ &&
       (validation.op == device::Op::kRead || validation.op == device::Op::kCache)) {
+    context_.buffers.withdraw(quota_);
     receive_begin_ += request_bytes_;
     return true;
   }
-  if (!has_turn(*header, validation.op)) return false;
+  if (!has_turn(*header, validation.op)) {
+    // The connection that it waits for may be queued behind it for a buffer.
+    context_.buffers.withdraw(quota_);
+    return false;
+  }
   uint64_t bytes = 0;
   if (validation.op == device::Op::kRead || validation.op == device::Op::kWrite)
     bytes = header->length;
   if (validation.op == device::Op::kBlockStatus) bytes = kExtentsMax * sizeof(device::Extent);
-  if (!may_take(bytes)) return false;
-  std::byte* const memory = bytes > 0 ? context_.buffers.take(bytes) : nullptr;
-  if (bytes > 0 && memory == nullptr) {
-    starve();
-    return false;
-  }
-  release_priority();
+  const BufferQuota::Buffer memory = take_buffer(bytes);
+  if (bytes > 0 && memory.data == nullptr) return false;
   receive_begin_ += request_bytes_;
   Slot& slot = *take_slot();
   slot.cookie = header->cookie;
   slot.offset = header->offset;
   slot.op = validation.op;
-  if (memory != nullptr) give_memory(slot, memory, bytes);
+  slot.memory = memory;
   took_turn(slot);
   start(slot, *header, validation);
   return true;
@@ -161,10 +161,12 @@ void Connection::start(Slot& slot, const RequestHeader& header,
   slot.fua = (header.flags & kFlagFua) != 0;
   slot.may_punch = (header.flags & kFlagNoHole) == 0;
   slot.fast_only = (header.flags & kFlagFastZero) != 0;
-  const bool has_buffer = slot.memory != nullptr && slot.op != device::Op::kBlockStatus;
-  slot.buffer = has_buffer ? MutableBytes(slot.memory, header.length) : MutableBytes();
+  const bool has_buffer = slot.memory.data != nullptr && slot.op != device::Op::kBlockStatus;
+  slot.buffer = has_buffer ? MutableBytes(slot.memory.data, header.length) : MutableBytes();
   slot.payload_received = 0;
-  if (validation.status_payload) slot.buffer = MutableBytes(slot.memory, validation.payload_bytes);
+  if (validation.status_payload) {
+    slot.buffer = MutableBytes(slot.memory.data, validation.payload_bytes);
+  }
   if (validation.payload_bytes > 0) {
     receiving_ = &slot;
   } else if (slot.op == device::Op::kBlockStatus) {
@@ -188,7 +190,7 @@ void Connection::start_status(Slot& slot) noexcept {
     }
     slot.length = header.length;
   }
-  slot.extents = {reinterpret_cast<device::Extent*>(slot.memory),
+  slot.extents = {reinterpret_cast<device::Extent*>(slot.memory.data),
                   (slot.flags & kFlagOne) != 0 ? 1 : kExtentsMax};
   slot.extent_count = 0;
   if (capabilities_.block_status) return submit(slot);
@@ -233,39 +235,19 @@ void Connection::completed(Slot& slot, int32_t error) noexcept {
   }
 }
 
-// Whether a request with `bytes` of buffer fits into what the connection and its thread may hold.
-bool Connection::may_take(uint64_t bytes) noexcept {
-  if (bytes == 0) return true;
-  const uint64_t memory = BufferPool::occupied(bytes);
-  const ServerOptions& options = context_.options;
-  if (buffer_bytes_ + memory > options.buffer_bytes_max) return false;
-  // While a connection is starved, the others get one request at a time, so that it gets its turn.
-  const bool others_first = context_.priority_id != 0 && context_.priority_id != id_ &&
-                            buffer_bytes_ > 0 &&
-                            buffer_bytes_ + memory > BufferPool::kGuaranteedBytes;
-  const bool export_may = options.export_bytes_max == 0 ||
-                          BufferPool::is_fair(buffer_bytes_, memory, *export_bytes_,
-                                              per_thread_share(options.export_bytes_max, options));
-  if (!others_first && export_may && context_.buffers.may_take(buffer_bytes_, memory)) return true;
-  starve();
-  return false;
+// Without data if the request needs none, or must wait for it.
+BufferQuota::Buffer Connection::take_buffer(uint64_t bytes) noexcept {
+  if (bytes == 0) return {};
+  if (quota_.held() + BufferPool::occupied(bytes) > context_.options.buffer_bytes_max) return {};
+  return context_.buffers.take(quota_, bytes);
 }
 
-void Connection::starve() noexcept {
-  context_.starved = true;
-  if (context_.priority_id == 0 && buffer_bytes_ <= BufferPool::kGuaranteedBytes)
-    context_.priority_id = id_;
-}
-
-void Connection::release_priority() noexcept {
-  if (context_.priority_id == id_) context_.priority_id = 0;
-}
-
-void Connection::give_memory(Slot& slot, std::byte* memory, uint64_t bytes) noexcept {
-  slot.memory = memory;
-  slot.memory_bytes = BufferPool::occupied(bytes);
-  buffer_bytes_ += slot.memory_bytes;
-  *export_bytes_ += slot.memory_bytes;
+void Connection::free_buffers(Slot& slot) noexcept {
+  BufferQuota& buffers = context_.buffers;
+  if (slot.memory.data != nullptr) buffers.give_back(quota_, std::exchange(slot.memory, {}));
+  if (slot.chunks != nullptr) {
+    buffers.give_back_from_reply(std::exchange(slot.chunks, nullptr), kChunkMemoryBytes);
+  }
 }
 
 Connection::Slot* Connection::take_slot() noexcept {
@@ -277,14 +259,7 @@ Connection::Slot* Connection::take_slot() noexcept {
 }
 
 void Connection::free_slot(Slot& slot) noexcept {
-  if (slot.memory != nullptr) {
-    buffer_bytes_ -= slot.memory_bytes;
-    *export_bytes_ -= slot.memory_bytes;
-    context_.buffers.give_back(std::exchange(slot.memory, nullptr), slot.memory_bytes);
-  }
-  if (slot.chunks != nullptr) {
-    context_.buffers.give_back(std::exchange(slot.chunks, nullptr), kChunkMemoryBytes);
-  }
+  free_buffers(slot);
   slot.next = std::exchange(free_, &slot);
   --slots_taken_;
   context_.busy_poll.requests_ended(1);

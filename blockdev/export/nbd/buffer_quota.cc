@@ -1,0 +1,191 @@
+// BufferQuota: shares, queues and the reserve.
+#include "blockdev/export/nbd/buffer_quota.h"
+
+#include <algorithm>
+
+namespace strata::nbd {
+namespace {
+
+using Charge = BufferPool::Charge;
+
+// Allowed beyond a limit, so that the largest request fits beside others' guaranteed bytes.
+constexpr uint64_t kSlackBytes = 4 * kMiB;
+// Requests of up to kShortBytesMax have a reserve beyond a limit: 1/kReserveDivisor of it.
+constexpr uint64_t kShortBytesMax = kMiB;
+constexpr uint64_t kReserveDivisor = 4;
+
+}  // namespace
+
+bool BufferQuota::Limit::fits_share(uint64_t held, uint64_t more) const noexcept {
+  return 3 * held + more + used <= bytes_max;
+}
+
+bool BufferQuota::Limit::fits_reserve(uint64_t more) const noexcept {
+  return more <= kShortBytesMax && used + more <= bytes_max + bytes_max / kReserveDivisor;
+}
+
+bool BufferQuota::Limit::fits_first(uint64_t more) const noexcept {
+  return fits_reserve(more) || used - overtaking + more <= bytes_max + kSlackBytes;
+}
+
+// fits_first() leaves out what overtook, so that needs a bound of its own.
+bool BufferQuota::Limit::may_overtake(uint64_t more) const noexcept {
+  return fits_reserve(more) && overtaking + more <= bytes_max / kReserveDivisor;
+}
+
+BufferQuota::BufferQuota(const ServerOptions& options, ring::Ring& ring,
+                         MemoryTurns& turns) noexcept
+    : pool_(per_thread_share(options.memory_bytes_max, options), ring, options.memory),
+      ring_(ring),
+      turns_(turns),
+      thread_(per_thread_share(options.memory_bytes_max, options)),
+      export_bytes_max_(
+          options.export_bytes_max == 0 ? 0 : per_thread_share(options.export_bytes_max, options)) {
+}
+
+void BufferQuota::add(Client& client, const std::string& export_name) {
+  const auto put_under = [&client](Limit& limit) {
+    Client::Place& place = client.places_.at(client.place_count_++);
+    place.client = &client;
+    place.limit = &limit;
+  };
+  if (export_bytes_max_ != 0) {
+    put_under(exports_.try_emplace(export_name, export_bytes_max_).first->second);
+  }
+  put_under(thread_);
+}
+
+BufferQuota::Buffer BufferQuota::take(Client& client, uint64_t bytes) noexcept {
+  const uint64_t occupied = BufferPool::occupied(bytes);
+  Buffer buffer;
+  if (client.held_ + occupied <= kGuaranteedBytes) {
+    buffer = allocate(client, occupied, Charge::kWithinLimit);
+  }
+  if (buffer.data == nullptr) {
+    buffer = client.held_ == 0 ? take_first(client, occupied) : take_more(client, occupied);
+  }
+  if (buffer.data == nullptr) {
+    was_short_ = true;
+  } else {
+    withdraw(client);
+    client.arrival_ = 0;
+  }
+  return buffer;
+}
+
+BufferQuota::Buffer BufferQuota::take_more(Client& client, uint64_t bytes) noexcept {
+  const auto fits = [&](const Client::Place& place) {
+    return place.limit->fits_share(client.held_, bytes);
+  };
+  if (is_behind(client) || !std::ranges::all_of(client.places(), fits)) return {};
+  return allocate(client, bytes, turns_.may_go(ring_) ? Charge::kWithinLimit : Charge::kNone);
+}
+
+BufferQuota::Buffer BufferQuota::take_first(Client& client, uint64_t bytes) noexcept {
+  if (!advance(client, bytes)) {
+    const auto may_overtake = [bytes](const Client::Place& place) {
+      return place.limit->may_overtake(bytes);
+    };
+    if (!std::ranges::all_of(client.places(), may_overtake)) return {};
+    return allocate(client, bytes, Charge::kWithinLimit);
+  }
+  Charge charge = bytes <= kShortBytesMax ? Charge::kWithinLimit : Charge::kNone;
+  if (turns_.may_go(ring_)) {
+    // If the thread has no earlier request to wait for, the memory might never be enough.
+    charge = thread_.used == thread_.overtaking ? Charge::kOverLimit : Charge::kWithinLimit;
+  }
+  const Buffer buffer = allocate(client, bytes, charge);
+  if (buffer.data == nullptr && !std::exchange(waits_for_process_, true)) turns_.join(ring_);
+  return buffer;
+}
+
+// Queues the client at one limit after the other. True if it is the first at each, and has room.
+// While it waits for its export it is not in the thread's queue, so it holds up no other export.
+bool BufferQuota::advance(Client& client, uint64_t bytes) noexcept {
+  if (client.arrival_ == 0) client.arrival_ = ++arrivals_;
+  if (!client.places_.front().is_linked()) ++queued_;
+  bool passes = true;
+  for (Client::Place& place : client.places()) {
+    if (passes) {
+      join(place);
+      passes = !place.limit->has_before(client) && place.limit->fits_first(bytes);
+    } else {
+      leave(place);
+    }
+  }
+  return passes;
+}
+
+void BufferQuota::join(Client::Place& place) noexcept {
+  if (place.is_linked()) return;
+  auto& queue = place.limit->queue;
+  const auto earlier = std::find_if(queue.rbegin(), queue.rend(), [&place](const auto& other) {
+    return other.client->arrival_ < place.client->arrival_;
+  });
+  queue.insert(earlier.base(), place);
+}
+
+void BufferQuota::leave(Client::Place& place) noexcept {
+  if (!place.is_linked()) return;
+  auto& queue = place.limit->queue;
+  const bool was_first = &queue.front() == &place;
+  queue.erase(queue.iterator_to(place));
+  if (!was_first) return;
+  if (place.limit == &thread_ && std::exchange(waits_for_process_, false)) turns_.leave(ring_);
+  if (!queue.empty()) queue.front().client->retry_();
+}
+
+bool BufferQuota::is_behind(Client& client) noexcept {
+  return std::ranges::any_of(client.places(), [&client](const Client::Place& place) {
+    return place.limit->has_before(client);
+  });
+}
+
+BufferQuota::Buffer BufferQuota::allocate(Client& client, uint64_t bytes, Charge charge) noexcept {
+  std::byte* const data = pool_.take(bytes, charge);
+  if (data == nullptr) return {};
+  const bool overtook = is_behind(client);
+  client.held_ += bytes;
+  for (const Client::Place& place : client.places()) {
+    place.limit->used += bytes;
+    if (overtook) place.limit->overtaking += bytes;
+  }
+  return {.data = data, .bytes = bytes, .overtook = overtook};
+}
+
+void BufferQuota::give_back(Client& client, Buffer buffer) noexcept {
+  client.held_ -= buffer.bytes;
+  for (const Client::Place& place : client.places()) {
+    place.limit->used -= buffer.bytes;
+    if (buffer.overtook) place.limit->overtaking -= buffer.bytes;
+  }
+  pool_.give_back(buffer.data, buffer.bytes);
+  if (buffer.bytes > kGuaranteedBytes && !turns_.may_go(ring_)) turns_.wake_first();
+}
+
+void BufferQuota::withdraw(Client& client) noexcept {
+  if (!client.places_.front().is_linked()) return;
+  --queued_;
+  for (Client::Place& place : client.places()) leave(place);
+}
+
+std::byte* BufferQuota::take_for_reply(uint64_t bytes) noexcept {
+  std::byte* const buffer = pool_.take(bytes, Charge::kWithinLimit);
+  if (buffer == nullptr) return nullptr;
+  thread_.used += bytes;
+  thread_.overtaking += bytes;
+  return buffer;
+}
+
+void BufferQuota::give_back_from_reply(std::byte* buffer, uint64_t bytes) noexcept {
+  thread_.used -= bytes;
+  thread_.overtaking -= bytes;
+  pool_.give_back(buffer, bytes);
+}
+
+void BufferQuota::release() noexcept {
+  pool_.release();
+  exports_.clear();
+}
+
+}  // namespace strata::nbd

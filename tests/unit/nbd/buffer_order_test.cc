@@ -1,0 +1,213 @@
+// The order in which requests get buffers when there are too few.
+#include <poll.h>
+
+#include <deque>
+
+#include "tests/unit/nbd/server_fixture.h"
+
+namespace strata::nbd {
+namespace {
+
+using testing::NbdClient;
+
+// The shortest read that occupies a buffer of 32 MiB, which is all that the least limit allows.
+constexpr uint32_t kLongBytes = kPayloadBytesMax / 2 + 4 * kKiB;
+// The longest that may use the reserve, and how many of them the reserve of that limit holds.
+constexpr uint32_t kShortBytes = kMiB;
+constexpr int kReserveRequests = 8;
+
+class BufferOrder : public ServerTest {
+ protected:
+  // No client is closed to make room, so a request that is served out of turn stops the others.
+  void start_patient(ServerOptions options) {
+    options.stall_time = options.short_stall_time = std::chrono::hours(1);
+    serve("other", device::MemoryDevice::create(kSize).value());
+    start(options);
+  }
+
+  NbdClient& connect(std::string_view name = "disk") {
+    NbdClient& client = clients_.emplace_back(socket_path());
+    CHECK(client.go(name));
+    return client;
+  }
+
+  // Returns once the server has seen the request: it comes in one piece with a flush, whose reply
+  // is sent after both have been parsed.
+  static NbdClient& ask(NbdClient& client, uint32_t bytes = kLongBytes,
+                        Command command = Command::kRead) {
+    ByteVector both = NbdClient::request(std::to_underlying(Command::kFlush), 0, 0, 0, 1);
+    const ByteVector second = NbdClient::request(std::to_underlying(command), 0, bytes);
+    both.insert(both.end(), second.begin(), second.end());
+    CHECK(client.send_all(both));
+    CHECK(client.reply().cookie == 1);
+    return client;
+  }
+
+  // The client gets a buffer, and holds it until finish().
+  static NbdClient& hold(NbdClient& client, uint32_t bytes = kLongBytes) {
+    CHECK(client.send_all(NbdClient::request(0, 0, bytes)));
+    CHECK(client.reply().ok);
+    return client;
+  }
+
+  bool finish(NbdClient& client, uint32_t bytes = kLongBytes) {
+    return client.receive_all(MutableBytes(data_).first(bytes));
+  }
+
+  bool is_served(NbdClient& client, uint32_t bytes = kLongBytes) {
+    const NbdClient::Reply reply = client.reply();
+    return reply.ok && reply.error == 0 && finish(client, bytes);
+  }
+
+  // Returns when a server with one thread has retried every request that waits: it does that after
+  // the first reply here. The client stays, because a hang-up pauses the volume's other clients.
+  void let_retry(std::string_view name = "disk") {
+    NbdClient& client = connect(name);
+    for (int i = 0; i < 2; ++i) CHECK(client.call(Command::kFlush, 0, 0) == 0);
+  }
+
+  bool waits(const NbdClient& client) {
+    let_retry();
+    pollfd reply{.fd = client.fd(), .events = POLLIN, .revents = 0};
+    return poll(&reply, 1, 0) == 0;
+  }
+
+  // The holder's second request is there when its buffer is freed, and still comes last.
+  void expect_order_of_arrival() {
+    NbdClient& holder = connect();
+    NbdClient& second = connect();
+    NbdClient& third = connect();
+    NbdClient& first = connect();
+    hold(holder);
+    for (NbdClient* client : {&first, &second, &third}) ask(*client);
+    ASSERT_TRUE(holder.send_all(NbdClient::request(0, 0, kLongBytes)));
+    ASSERT_TRUE(finish(holder));
+    ASSERT_TRUE(is_served(first));
+    ASSERT_TRUE(is_served(second));
+    ASSERT_TRUE(is_served(third));
+    ASSERT_TRUE(is_served(holder));
+  }
+
+  // Too small for a long request, which it therefore allows only one at a time.
+  MemoryAccount memory_{kPayloadBytesMax - kMiB};
+  std::deque<NbdClient> clients_;
+  ByteVector data_ = ByteVector(kLongBytes);
+};
+
+TEST_F(BufferOrder, requests_pass_the_limit_of_a_thread_in_order_of_arrival) {
+  start_patient({.memory_bytes_max = kPayloadBytesMax});
+  expect_order_of_arrival();
+}
+
+TEST_F(BufferOrder, requests_pass_the_limit_of_an_export_in_order_of_arrival) {
+  start_patient({.export_bytes_max = kPayloadBytesMax});
+  expect_order_of_arrival();
+}
+
+TEST_F(BufferOrder, requests_pass_the_limit_of_the_process_in_order_of_arrival) {
+  start_patient({.memory = &memory_});
+  expect_order_of_arrival();
+}
+
+TEST_F(BufferOrder, threads_take_turns_at_the_limit_of_the_process) {
+  start_patient({.threads = 4, .memory = &memory_});
+  expect_order_of_arrival();
+  server_.reset();
+  EXPECT_EQ(memory_.taken(), 0U);
+}
+
+TEST_F(BufferOrder, a_request_that_waits_for_its_export_holds_up_no_other_export) {
+  start_patient({.export_bytes_max = kPayloadBytesMax});
+  NbdClient& holder = hold(connect());
+  NbdClient& waiter = ask(connect());
+  EXPECT_TRUE(is_served(ask(connect("other"))));
+  EXPECT_TRUE(waits(waiter));
+  ASSERT_TRUE(finish(holder));
+  EXPECT_TRUE(is_served(waiter));
+}
+
+TEST_F(BufferOrder, short_requests_overtake_a_long_one_and_do_not_delay_it) {
+  start_patient({.memory_bytes_max = kPayloadBytesMax});
+  NbdClient& holder = hold(connect());
+  NbdClient& waiter = ask(connect());
+  for (int i = 0; i < kReserveRequests; ++i) hold(connect(), kShortBytes);
+  ASSERT_TRUE(finish(holder));
+  EXPECT_TRUE(is_served(waiter));
+}
+
+TEST_F(BufferOrder, short_requests_beyond_the_reserve_wait_for_their_turn) {
+  start_patient({.memory_bytes_max = kPayloadBytesMax});
+  constexpr uint32_t kHalf = kPayloadBytesMax / 2;
+  NbdClient& holder = hold(connect(), kHalf);
+  NbdClient& waiter = ask(connect());
+  for (int i = 0; i < kReserveRequests; ++i) hold(connect(), kShortBytes);
+  NbdClient& late = ask(connect(), kShortBytes);
+  EXPECT_TRUE(waits(late));
+  ASSERT_TRUE(finish(holder, kHalf));
+  EXPECT_TRUE(is_served(waiter));
+  EXPECT_TRUE(is_served(late, kShortBytes));
+}
+
+TEST_F(BufferOrder, a_client_that_holds_buffers_gets_no_more_while_another_waits) {
+  start_patient({.memory_bytes_max = kPayloadBytesMax});
+  NbdClient& holder = hold(connect(), 8 * kMiB);
+  NbdClient& waiter = ask(connect());
+  // Its share would allow both requests.
+  NbdClient& busy = hold(connect(), kShortBytes);
+  ASSERT_TRUE(busy.send_all(NbdClient::request(0, 0, 8 * kMiB)));
+  let_retry();
+  ASSERT_TRUE(finish(busy, kShortBytes));
+  EXPECT_TRUE(waits(busy));
+  ASSERT_TRUE(finish(holder, 8 * kMiB));
+  EXPECT_TRUE(is_served(waiter));
+  EXPECT_TRUE(is_served(busy, 8 * kMiB));
+}
+
+TEST_F(BufferOrder, a_client_that_is_closed_gives_up_its_turn) {
+  start_patient({.threads = 2, .memory = &memory_});
+  NbdClient& holder = hold(connect());
+  NbdClient& closed = ask(connect("other"));
+  NbdClient& other_thread = ask(connect());
+  NbdClient& same_thread = ask(connect());
+  server_->disconnect("other");
+  ASSERT_TRUE(closed.at_end());
+  ASSERT_TRUE(finish(holder));
+  EXPECT_TRUE(is_served(other_thread));
+  EXPECT_TRUE(is_served(same_thread));
+}
+
+// No request of a volume starts before the writes of a client that has left it.
+TEST_F(BufferOrder, a_client_that_left_is_not_held_up_by_one_that_waits_for_it) {
+  start_patient({.memory_bytes_max = kPayloadBytesMax});
+  NbdClient& holder = hold(connect());
+  NbdClient& waiter = ask(connect());
+  ask(connect(), kLongBytes, Command::kWrite).shutdown_writes();
+  ASSERT_TRUE(finish(holder));
+  EXPECT_TRUE(is_served(waiter));
+}
+
+TEST_F(BufferOrder, a_request_keeps_its_place_while_it_waits_for_a_client_that_left) {
+  start_patient({.memory_bytes_max = kPayloadBytesMax});
+  NbdClient& holder = hold(connect("other"));
+  NbdClient& first = ask(connect());
+  NbdClient& second = ask(connect("other"));
+  NbdClient& leaver = hold(connect(), kShortBytes);
+  ASSERT_TRUE(leaver.send_all(NbdClient::request(0, 0, kLongBytes)));
+  leaver.shutdown_writes();
+  let_retry("other");
+  ASSERT_EQ(shutdown(leaver.fd(), SHUT_RDWR), 0);
+  let_retry();
+  ASSERT_TRUE(finish(holder));
+  ASSERT_TRUE(is_served(first));
+  EXPECT_TRUE(is_served(second));
+}
+
+TEST_F(BufferOrder, an_idle_buffer_does_not_keep_the_process_over_its_limit) {
+  start_patient({.memory = &memory_});
+  NbdClient& client = connect();
+  ASSERT_TRUE(finish(hold(client)));
+  EXPECT_TRUE(is_served(ask(client, 8 * kMiB), 8 * kMiB));
+}
+
+}  // namespace
+}  // namespace strata::nbd
