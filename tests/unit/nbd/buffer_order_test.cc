@@ -116,6 +116,17 @@ TEST_F(BufferOrder, threads_take_turns_at_the_limit_of_the_process) {
   EXPECT_EQ(memory_.taken(), 0U);
 }
 
+TEST_F(BufferOrder, an_idle_thread_does_not_overtake_one_that_waits_for_its_own_buffers) {
+  start_patient({.threads = 2, .memory = &memory_});
+  NbdClient& holder = hold(connect(), 8 * kMiB);
+  NbdClient& on_idle_thread = connect();
+  NbdClient& beside_holder = ask(connect());
+  ask(on_idle_thread);
+  ASSERT_TRUE(finish(holder, 8 * kMiB));
+  ASSERT_TRUE(is_served(beside_holder));
+  EXPECT_TRUE(is_served(on_idle_thread));
+}
+
 TEST_F(BufferOrder, a_request_that_waits_for_its_export_holds_up_no_other_export) {
   start_patient({.export_bytes_max = kPayloadBytesMax});
   NbdClient& holder = hold(connect());
