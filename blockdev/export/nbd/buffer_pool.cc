@@ -27,8 +27,7 @@ BufferPool::BufferPool(uint64_t bytes_max, ring::Ring& ring, MemoryAccount* memo
 bool BufferPool::charge(uint64_t bytes, Charge how) noexcept {
   if (memory_ == nullptr) return true;
   if (bytes > kSmallBytesMax) {
-    if (how == Charge::kOverLimit) return memory_->take_over_limit(bytes);
-    return how == Charge::kWithinLimit && memory_->take(bytes);
+    return how == Charge::kOverLimit ? memory_->take_over_limit(bytes) : memory_->take(bytes);
   }
   memory_->take_always(bytes);
   return true;
@@ -55,10 +54,10 @@ uint64_t BufferPool::occupied(uint64_t bytes) noexcept {
 }
 
 void BufferPool::open_arena(Arena& arena) noexcept {
-  // Tried only once until the pool is released: a failure would repeat.
+  if (memory_ != nullptr && !memory_->take_spare(arena.bytes)) return;
+  // Tried only once until the pool is trimmed: a failure would repeat.
   arena.tried = true;
   constexpr size_t kHugePage = 2 * kMiB;
-  if (memory_ != nullptr && !memory_->take_spare(arena.bytes)) return;
   arena.memory.reset(static_cast<std::byte*>(std::aligned_alloc(kHugePage, arena.bytes)));
   if (arena.memory == nullptr) return discharge(arena.bytes);
   // Without huge pages it is as good as other memory.
@@ -70,19 +69,10 @@ void BufferPool::open_arena(Arena& arena) noexcept {
   discharge(arena.bytes);
 }
 
-void BufferPool::close_arenas() noexcept {
-  for (Arena* arena : {&small_, &large_}) {
-    if (arena->registered) ring_.unregister_buffer(arena->memory.get());
-    if (arena->memory != nullptr) discharge(arena->bytes);
-    arena->memory.reset();
-    arena->tried = false;
-    arena->registered = false;
-    arena->used = 0;
-    for (auto& buffers : arena->unused) {
-      buffers.clear();
-      buffers.shrink_to_fit();
-    }
-  }
+void BufferPool::close_arena(Arena& arena) noexcept {
+  if (arena.registered) ring_.unregister_buffer(arena.memory.get());
+  if (arena.memory != nullptr) discharge(arena.bytes);
+  arena = {.bytes = arena.bytes, .buffer_bytes_max = arena.buffer_bytes_max};
 }
 
 std::byte* BufferPool::take_from(Arena& arena, size_t index) noexcept {
@@ -97,6 +87,7 @@ std::byte* BufferPool::take_from(Arena& arena, size_t index) noexcept {
     buffer = arena.memory.get() + arena.used;
     arena.used += size;
   }
+  if (buffer != nullptr) ++arena.in_use;
   return buffer;
 }
 
@@ -123,7 +114,9 @@ void BufferPool::give_back(std::byte* buffer, uint64_t bytes) noexcept {
   const size_t index = class_of(bytes);
   const uint64_t size = kBufferBytesMin << index;
   for (Arena* arena : {&small_, &large_}) {
-    if (arena->holds(buffer)) return arena->unused[index].push_back(buffer);
+    if (!arena->holds(buffer)) continue;
+    --arena->in_use;
+    return arena->unused[index].push_back(buffer);
   }
   std::unique_ptr<std::byte, Free> owned(buffer);
   if (!may_keep(size)) {
@@ -134,13 +127,15 @@ void BufferPool::give_back(std::byte* buffer, uint64_t bytes) noexcept {
   kept_bytes_ += size;
 }
 
-void BufferPool::release() noexcept {
+void BufferPool::trim() noexcept {
   for (auto& buffers : kept_) {
     buffers.clear();
     buffers.shrink_to_fit();
   }
   discharge(std::exchange(kept_bytes_, 0));
-  close_arenas();
+  for (Arena* arena : {&small_, &large_}) {
+    if (arena->in_use == 0) close_arena(*arena);
+  }
 }
 
 }  // namespace strata::nbd

@@ -36,13 +36,13 @@ class BufferPool {
   // Buffers of up to this size are charged whatever the process's limit says.
   static constexpr uint64_t kSmallBytesMax = 128 * kKiB;
 
-  // How much take() may charge to the process for a larger buffer, if no idle one fits.
-  enum class Charge : uint8_t { kNone, kWithinLimit, kOverLimit };
+  // How take() charges a larger buffer to the process, if no idle one fits.
+  enum class Charge : uint8_t { kWithinLimit, kOverLimit };
 
   // bytes_max: about the most that will be in use. ring: the thread's. memory: the account that
   // allocations are charged to, or null. Both outlive this.
   BufferPool(uint64_t bytes_max, ring::Ring& ring, MemoryAccount* memory) noexcept;
-  ~BufferPool() { close_arenas(); }
+  ~BufferPool() { trim(); }
   BufferPool(const BufferPool&) = delete;
   BufferPool& operator=(const BufferPool&) = delete;
 
@@ -53,8 +53,8 @@ class BufferPool {
   // system's memory is exhausted.
   [[nodiscard]] std::byte* take(uint64_t bytes, Charge how) noexcept;
   void give_back(std::byte* buffer, uint64_t bytes) noexcept;
-  // Frees the idle buffers. None may be in use.
-  void release() noexcept;
+  // Frees the idle buffers, and each arena that has none in use.
+  void trim() noexcept;
 
  private:
   struct Free {
@@ -70,7 +70,8 @@ class BufferPool {
     std::unique_ptr<std::byte, Free> memory{};
     bool tried = false;
     bool registered = false;
-    uint64_t used = 0;  // bytes carved into buffers so far; a buffer keeps its size class
+    uint32_t in_use = 0;  // buffers
+    uint64_t used = 0;    // bytes carved into buffers so far; a buffer keeps its size class
     std::array<std::vector<std::byte*>, kClasses> unused{};
 
     [[nodiscard]] bool holds(const std::byte* buffer) const noexcept {
@@ -82,7 +83,7 @@ class BufferPool {
   [[nodiscard]] bool charge(uint64_t bytes, Charge how) noexcept;
   void discharge(uint64_t bytes) noexcept;
   [[nodiscard]] bool may_keep(uint64_t bytes) const noexcept;
-  void close_arenas() noexcept;
+  void close_arena(Arena& arena) noexcept;
 
   std::array<std::vector<std::unique_ptr<std::byte, Free>>, kClasses> kept_;
   const uint64_t kept_bytes_max_;

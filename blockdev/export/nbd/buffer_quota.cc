@@ -20,17 +20,20 @@ bool BufferQuota::Limit::fits_share(uint64_t held, uint64_t more) const noexcept
   return 3 * held + more + used <= bytes_max;
 }
 
-bool BufferQuota::Limit::fits_reserve(uint64_t more) const noexcept {
-  return more <= kShortBytesMax && used + more <= bytes_max + bytes_max / kReserveDivisor;
+bool BufferQuota::Limit::fits_now(uint64_t more) const noexcept {
+  const uint64_t beyond = more <= kShortBytesMax ? bytes_max / kReserveDivisor : kSlackBytes;
+  return used + more <= bytes_max + beyond;
 }
 
 bool BufferQuota::Limit::fits_first(uint64_t more) const noexcept {
-  return fits_reserve(more) || used - overtaking + more <= bytes_max + kSlackBytes;
+  return fits_now(more) || used - overtaking + more <= bytes_max + kSlackBytes;
 }
 
-// fits_first() leaves out what overtook, so that needs a bound of its own.
+// fits_first() leaves out what overtook, so that needs a bound of its own. Half of it is kept for
+// short requests.
 bool BufferQuota::Limit::may_overtake(uint64_t more) const noexcept {
-  return fits_reserve(more) && overtaking + more <= bytes_max / kReserveDivisor;
+  const uint64_t reserve = bytes_max / kReserveDivisor;
+  return fits_now(more) && overtaking + more <= (more <= kShortBytesMax ? reserve : reserve / 2);
 }
 
 BufferQuota::BufferQuota(const ServerOptions& options, ring::Ring& ring,
@@ -78,7 +81,7 @@ BufferQuota::Buffer BufferQuota::take_more(Client& client, uint64_t bytes) noexc
     return place.limit->fits_share(client.held_, bytes);
   };
   if (is_behind(client) || !std::ranges::all_of(client.places(), fits)) return {};
-  return allocate(client, bytes, turns_.may_go(ring_) ? Charge::kWithinLimit : Charge::kNone);
+  return allocate(client, bytes, Charge::kWithinLimit);
 }
 
 BufferQuota::Buffer BufferQuota::take_first(Client& client, uint64_t bytes) noexcept {
@@ -89,12 +92,11 @@ BufferQuota::Buffer BufferQuota::take_first(Client& client, uint64_t bytes) noex
     if (!std::ranges::all_of(client.places(), may_overtake)) return {};
     return allocate(client, bytes, Charge::kWithinLimit);
   }
-  Charge charge = bytes <= kShortBytesMax ? Charge::kWithinLimit : Charge::kNone;
-  if (turns_.may_go(ring_)) {
-    // If the thread has no earlier request to wait for, the memory might never be enough.
-    charge = thread_.used == thread_.overtaking ? Charge::kOverLimit : Charge::kWithinLimit;
-  }
-  const Buffer buffer = allocate(client, bytes, charge);
+  // The process may never have enough, so one request at a time goes over its limit. Small buffers
+  // are not waited for: a client that stalls with only those is not closed early.
+  const bool goes_over = large_in_order_ == 0 && turns_.may_go(ring_);
+  const Buffer buffer =
+      allocate(client, bytes, goes_over ? Charge::kOverLimit : Charge::kWithinLimit);
   if (buffer.data == nullptr && !std::exchange(waits_for_process_, true)) turns_.join(ring_);
   return buffer;
 }
@@ -120,7 +122,7 @@ void BufferQuota::join(Client::Place& place) noexcept {
   if (place.is_linked()) return;
   auto& queue = place.limit->queue;
   const auto earlier = std::find_if(queue.rbegin(), queue.rend(), [&place](const auto& other) {
-    return other.client->arrival_ < place.client->arrival_;
+    return other.client->goes_before(*place.client);
   });
   queue.insert(earlier.base(), place);
 }
@@ -146,6 +148,7 @@ BufferQuota::Buffer BufferQuota::allocate(Client& client, uint64_t bytes, Charge
   if (data == nullptr) return {};
   const bool overtook = is_behind(client);
   client.held_ += bytes;
+  if (!overtook && bytes > kGuaranteedBytes) ++large_in_order_;
   for (const Client::Place& place : client.places()) {
     place.limit->used += bytes;
     if (overtook) place.limit->overtaking += bytes;
@@ -155,6 +158,7 @@ BufferQuota::Buffer BufferQuota::allocate(Client& client, uint64_t bytes, Charge
 
 void BufferQuota::give_back(Client& client, Buffer buffer) noexcept {
   client.held_ -= buffer.bytes;
+  if (!buffer.overtook && buffer.bytes > kGuaranteedBytes) --large_in_order_;
   for (const Client::Place& place : client.places()) {
     place.limit->used -= buffer.bytes;
     if (buffer.overtook) place.limit->overtaking -= buffer.bytes;
@@ -167,6 +171,11 @@ void BufferQuota::withdraw(Client& client) noexcept {
   if (!client.places_.front().is_linked()) return;
   --queued_;
   for (Client::Place& place : client.places()) leave(place);
+}
+
+void BufferQuota::hurry(Client& client) noexcept {
+  withdraw(client);
+  client.hurries_ = true;
 }
 
 std::byte* BufferQuota::take_for_reply(uint64_t bytes) noexcept {
@@ -184,7 +193,7 @@ void BufferQuota::give_back_from_reply(std::byte* buffer, uint64_t bytes) noexce
 }
 
 void BufferQuota::release() noexcept {
-  pool_.release();
+  trim();
   exports_.clear();
 }
 

@@ -9,8 +9,9 @@
 //   queue      a connection that holds nothing may take all that is left, because one request can
 //              be that large. If that is too little, it queues at each limit in turn, in order of
 //              arrival. One that holds buffers does not queue: it might never read its replies.
-//   reserve    a short request of a connection that holds nothing may overtake the queues, so that
-//              clients that hold much and read no replies do not lock out the next one.
+//   overtaking such a connection may pass the queues if its request fits and is small beside the
+//              limit. So clients that hold much and read no replies do not lock out the next one,
+//              and short requests do not slow down to the pace of the longest.
 //
 // What overtook a queue does not count against the first in it, whose wait therefore ends when the
 // earlier requests have.
@@ -66,11 +67,16 @@ class BufferQuota {
     // At its export's limit, if there is one, and then at its thread's.
     [[nodiscard]] std::span<Place> places() noexcept { return {places_.data(), place_count_}; }
 
+    [[nodiscard]] bool goes_before(const Client& other) const noexcept {
+      return hurries_ == other.hurries_ ? arrival_ < other.arrival_ : hurries_;
+    }
+
     const std::function<void()> retry_;
     std::array<Place, 2> places_;
     size_t place_count_ = 0;
     uint64_t held_ = 0;
     uint64_t arrival_ = 0;  // orders the queues; 0 if it has no request that had to queue
+    bool hurries_ = false;
   };
 
   // ring: the thread's. turns: shared by the server's threads. Both outlive this.
@@ -84,6 +90,8 @@ class BufferQuota {
   void give_back(Client& client, Buffer buffer) noexcept;
   // Takes the client out of the queues, if it is in any. Its next take() returns to the same place.
   void withdraw(Client& client) noexcept;
+  // From now on the client queues before those that do not hurry. It must repeat its request.
+  void hurry(Client& client) noexcept;
 
   // A small buffer for the headers of a reply, which cannot wait. Null if the system has no memory.
   [[nodiscard]] std::byte* take_for_reply(uint64_t bytes) noexcept;
@@ -92,14 +100,16 @@ class BufferQuota {
   // Whether take() has told a request to wait since the last call.
   [[nodiscard]] bool was_short() noexcept { return std::exchange(was_short_, false); }
   [[nodiscard]] bool has_queued() const noexcept { return queued_ > 0; }
-  // Frees the idle buffers. No client may be left.
+  // Frees the idle buffers.
+  void trim() noexcept { pool_.trim(); }
+  // Also forgets the exports. No client may be left.
   void release() noexcept;
 
  private:
   struct Limit {
     explicit Limit(uint64_t bytes) noexcept : bytes_max(bytes) {}
     [[nodiscard]] bool fits_share(uint64_t held, uint64_t more) const noexcept;
-    [[nodiscard]] bool fits_reserve(uint64_t more) const noexcept;
+    [[nodiscard]] bool fits_now(uint64_t more) const noexcept;
     [[nodiscard]] bool fits_first(uint64_t more) const noexcept;
     [[nodiscard]] bool may_overtake(uint64_t more) const noexcept;
     [[nodiscard]] bool has_before(const Client& client) const noexcept {
@@ -127,6 +137,7 @@ class BufferQuota {
   const uint64_t export_bytes_max_;  // 0: exports have no limit
   std::map<std::string, Limit> exports_;
   uint64_t arrivals_ = 0;
+  uint32_t large_in_order_ = 0;     // buffers in use above kGuaranteedBytes that did not overtake
   uint32_t queued_ = 0;             // clients
   bool waits_for_process_ = false;  // the thread has joined turns_
   bool was_short_ = false;

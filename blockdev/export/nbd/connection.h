@@ -16,9 +16,9 @@
 //
 // Bounds: requests_in_flight_max slots, made once; a slot is free again when its reply has been
 // sent, so a client that does not read its replies is not read from either. Payload buffers up to
-// buffer_bytes_max, and as BufferQuota allows; a request waits in
-// the receive buffer until it fits. A client that stops in the middle of a payload, or of reading a
-// reply, is closed after stall_time, or after short_stall_time if it holds what others wait for.
+// buffer_bytes_max, and as BufferQuota allows; a request waits in the receive buffer until it fits.
+// A client that stops in the middle of a payload, or of reading a reply, is closed after
+// stall_time, or after short_stall_time if it holds what others wait for.
 //
 // Thread rule: its queue thread only.
 #pragma once

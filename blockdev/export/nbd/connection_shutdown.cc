@@ -76,7 +76,9 @@ void Connection::check_hangup() noexcept {
 
 // The volume's next client waits for these requests.
 void Connection::stop_throttling() noexcept {
-  if (queue_ != nullptr && !std::exchange(unthrottled_, true)) queue_->stop_throttling();
+  if (queue_ == nullptr || std::exchange(unthrottled_, true)) return;
+  queue_->stop_throttling();
+  context_.buffers.hurry(quota_);
 }
 
 // The client may have sent DISC and left, so what is in the socket is still read.

@@ -1,5 +1,5 @@
-// MemoryTurns: the order in which queue threads get the process's memory when there is too little.
-// Without it, a thread that frees a buffer would take the memory again before another has woken.
+// MemoryTurns: the order in which queue threads may go over the process's memory limit. Without it,
+// a thread that frees a buffer would take the memory again before another has woken.
 //
 // The threads stay out of the MemoryAccount's own queue: one request can need more than its whole
 // capacity, and would hold up the object server there.

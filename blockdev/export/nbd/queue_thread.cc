@@ -18,6 +18,8 @@ constexpr uint32_t kRingEntries = 512;
 constexpr Duration kAcceptPause = std::chrono::milliseconds(100);
 // How often a connection without buffers retries.
 constexpr Duration kBufferPollInterval = std::chrono::milliseconds(20);
+// How often a thread with connections looks whether others need the memory of its idle buffers.
+constexpr Duration kTrimInterval = std::chrono::seconds(1);
 
 }  // namespace
 
@@ -97,14 +99,15 @@ void QueueThread::run() {
   own_thread_.check();
   arm_accepts();
   while (!stopped()) {
-    // Memory released elsewhere in the process does not wake this thread, so poll.
-    const SteadyTime retry_at =
-        buffers_.has_queued() ? now_ + kBufferPollInterval : SteadyTime::max();
+    // Memory released or wanted elsewhere in the process does not wake this thread, so poll.
+    SteadyTime retry_at = connections_.empty() ? SteadyTime::max() : next_trim_;
+    if (buffers_.has_queued()) retry_at = now_ + kBufferPollInterval;
     const SteadyTime until = busy_poll_.polls(now_) ? now_ : std::min(next_due_, retry_at);
     const Status turn = ring_->run_once(Deadline::at(until));
     CHECK(turn.ok(), turn.ok() ? std::string() : turn.error().message);
     now_ = std::chrono::steady_clock::now();
     if (inbox_pending_.exchange(false, std::memory_order_acquire)) take_inbox();
+    if (now_ >= next_trim_) trim_if_wanted();
     pump();
     retry_starved();
     if (now_ >= next_due_) close_due(now_);
@@ -139,6 +142,12 @@ void QueueThread::report_memory_wait(bool wants) noexcept {
   } else {
     memory->end_external_wait();
   }
+}
+
+void QueueThread::trim_if_wanted() noexcept {
+  next_trim_ = now_ + kTrimInterval;
+  const MemoryAccount* const memory = shared_.options.memory;
+  if (memory != nullptr && memory->is_short() && memory->is_tight()) buffers_.trim();
 }
 
 void QueueThread::take_inbox() {

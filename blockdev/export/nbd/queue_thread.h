@@ -76,6 +76,7 @@ class QueueThread {
   void pump() REQUIRES(own_thread_);
   void retry_starved() REQUIRES(own_thread_);
   void report_memory_wait(bool wants) noexcept REQUIRES(own_thread_);
+  void trim_if_wanted() noexcept REQUIRES(own_thread_);
   void close_due(SteadyTime now) REQUIRES(own_thread_);
   void destroy(Connection& connection) REQUIRES(own_thread_);
   void arm_accepts() REQUIRES(own_thread_);
@@ -95,6 +96,7 @@ class QueueThread {
   BusyPoll busy_poll_;
   std::vector<std::unique_ptr<Connection>> connections_ GUARDED_BY(own_thread_);
   SteadyTime next_due_ GUARDED_BY(own_thread_) = SteadyTime::max();
+  SteadyTime next_trim_ GUARDED_BY(own_thread_){};
   SteadyTime now_ GUARDED_BY(own_thread_){};
   bool wants_ GUARDED_BY(own_thread_) = false;  // waiting, as reported to the MemoryAccount
   bool stopping_ GUARDED_BY(own_thread_) = false;

@@ -159,6 +159,30 @@ TEST_F(BufferOrder, short_requests_beyond_the_reserve_wait_for_their_turn) {
   EXPECT_TRUE(is_served(late, kShortBytes));
 }
 
+TEST_F(BufferOrder, requests_of_a_few_mebibytes_overtake_too_and_leave_room_for_short_ones) {
+  start_patient({.memory_bytes_max = kPayloadBytesMax});
+  constexpr uint32_t kHalf = kPayloadBytesMax / 2;
+  hold(connect(), kHalf);
+  ask(connect());
+  for (int i = 0; i < 2; ++i) hold(connect(), 2 * kMiB);
+  EXPECT_TRUE(waits(ask(connect(), 2 * kMiB)));
+  EXPECT_TRUE(is_served(ask(connect(), kShortBytes), kShortBytes));
+}
+
+TEST_F(BufferOrder, a_thread_that_waits_for_the_process_leaves_others_what_fits) {
+  start_patient({.threads = 2, .memory = &memory_});
+  hold(connect(), 8 * kMiB);
+  NbdClient& on_other_thread = connect();
+  ask(connect());
+  EXPECT_TRUE(is_served(ask(on_other_thread, 8 * kMiB), 8 * kMiB));
+}
+
+TEST_F(BufferOrder, a_small_write_that_stalls_holds_up_no_long_request) {
+  start_patient({.memory = &memory_});
+  ask(connect(), 4 * kKiB, Command::kWrite);
+  EXPECT_TRUE(is_served(ask(connect())));
+}
+
 TEST_F(BufferOrder, a_client_that_holds_buffers_gets_no_more_while_another_waits) {
   start_patient({.memory_bytes_max = kPayloadBytesMax});
   NbdClient& holder = hold(connect(), 8 * kMiB);
@@ -188,8 +212,16 @@ TEST_F(BufferOrder, a_client_that_is_closed_gives_up_its_turn) {
 }
 
 // No request of a volume starts before the writes of a client that has left it.
-TEST_F(BufferOrder, a_client_that_left_is_not_held_up_by_one_that_waits_for_it) {
+TEST_F(BufferOrder, a_client_that_left_goes_first_so_that_its_volume_can_go_on) {
   start_patient({.memory_bytes_max = kPayloadBytesMax});
+  hold(connect("other"), kPayloadBytesMax / 2);
+  ask(connect("other"));
+  ASSERT_EQ(shutdown(ask(connect(), 8 * kMiB).fd(), SHUT_RDWR), 0);
+  expect_alive();
+}
+
+TEST_F(BufferOrder, a_client_that_left_is_not_held_up_by_a_thread_that_waits_for_it) {
+  start_patient({.threads = 2, .memory = &memory_});
   NbdClient& holder = hold(connect());
   NbdClient& waiter = ask(connect());
   ask(connect(), kLongBytes, Command::kWrite).shutdown_writes();
@@ -218,6 +250,17 @@ TEST_F(BufferOrder, an_idle_buffer_does_not_keep_the_process_over_its_limit) {
   NbdClient& client = connect();
   ASSERT_TRUE(finish(hold(client)));
   EXPECT_TRUE(is_served(ask(client, 8 * kMiB), 8 * kMiB));
+}
+
+TEST_F(BufferOrder, an_idle_thread_frees_its_buffers_when_the_limit_falls_below_them) {
+  start_patient({.threads = 2, .memory = &memory_});
+  NbdClient& idle = connect();
+  // One from the arena and one from the allocator, and each more than the limit will be.
+  for (const uint32_t bytes : {2U << 20, 8U << 20}) ASSERT_TRUE(finish(hold(idle, bytes), bytes));
+  ASSERT_EQ(idle.call(Command::kFlush, 0, 0), 0U);
+  memory_.set_untracked(memory_.limit());
+  ASSERT_GT(memory_.taken(), memory_.capacity());
+  EXPECT_TRUE(is_served(ask(connect(), 4 * kMiB), 4 * kMiB));
 }
 
 }  // namespace
