@@ -48,9 +48,9 @@ BufferQuota::BufferQuota(const ServerOptions& options, ring::Ring& ring,
 
 void BufferQuota::add(Client& client, const std::string& export_name) {
   const auto put_under = [&client](Limit& limit) {
-    Client::Place& place = client.places_.at(client.place_count_++);
-    place.client = &client;
-    place.limit = &limit;
+    Client::Entry& entry = client.entries_.at(client.entry_count_++);
+    entry.node = entry.idle.insert(entry.idle.end(), &client);
+    entry.limit = &limit;
   };
   if (export_bytes_max_ != 0) {
     put_under(exports_.try_emplace(export_name, export_bytes_max_).first->second);
@@ -77,19 +77,19 @@ BufferQuota::Buffer BufferQuota::take(Client& client, uint64_t bytes) noexcept {
 }
 
 BufferQuota::Buffer BufferQuota::take_more(Client& client, uint64_t bytes) noexcept {
-  const auto fits = [&](const Client::Place& place) {
-    return place.limit->fits_share(client.held_, bytes);
+  const auto fits = [&](const Client::Entry& entry) {
+    return entry.limit->fits_share(client.held_, bytes);
   };
-  if (is_behind(client) || !std::ranges::all_of(client.places(), fits)) return {};
+  if (is_behind(client) || !std::ranges::all_of(client.entries(), fits)) return {};
   return allocate(client, bytes, Charge::kWithinLimit);
 }
 
 BufferQuota::Buffer BufferQuota::take_first(Client& client, uint64_t bytes) noexcept {
   if (!advance(client, bytes)) {
-    const auto may_overtake = [bytes](const Client::Place& place) {
-      return place.limit->may_overtake(bytes);
+    const auto may_overtake = [bytes](const Client::Entry& entry) {
+      return entry.limit->may_overtake(bytes);
     };
-    if (!std::ranges::all_of(client.places(), may_overtake)) return {};
+    if (!std::ranges::all_of(client.entries(), may_overtake)) return {};
     return allocate(client, bytes, Charge::kWithinLimit);
   }
   // The process may never have enough, so one request at a time goes over its limit. Small buffers
@@ -105,41 +105,41 @@ BufferQuota::Buffer BufferQuota::take_first(Client& client, uint64_t bytes) noex
 // While it waits for its export it is not in the thread's queue, so it holds up no other export.
 bool BufferQuota::advance(Client& client, uint64_t bytes) noexcept {
   if (client.arrival_ == 0) client.arrival_ = ++arrivals_;
-  if (!client.places_.front().is_linked()) ++queued_;
+  if (!client.entries_.front().is_queued()) ++queued_;
   bool passes = true;
-  for (Client::Place& place : client.places()) {
+  for (Client::Entry& entry : client.entries()) {
     if (passes) {
-      join(place);
-      passes = !place.limit->has_before(client) && place.limit->fits_first(bytes);
+      join(entry);
+      passes = !entry.limit->has_before(client) && entry.limit->fits_first(bytes);
     } else {
-      leave(place);
+      leave(entry);
     }
   }
   return passes;
 }
 
-void BufferQuota::join(Client::Place& place) noexcept {
-  if (place.is_linked()) return;
-  auto& queue = place.limit->queue;
-  const auto earlier = std::find_if(queue.rbegin(), queue.rend(), [&place](const auto& other) {
-    return other.client->goes_before(*place.client);
+void BufferQuota::join(Client::Entry& entry) noexcept {
+  if (entry.is_queued()) return;
+  auto& queue = entry.limit->queue;
+  const auto earlier = std::find_if(queue.rbegin(), queue.rend(), [&entry](const Client* other) {
+    return other->goes_before(**entry.node);
   });
-  queue.insert(earlier.base(), place);
+  queue.splice(earlier.base(), entry.idle);
 }
 
-void BufferQuota::leave(Client::Place& place) noexcept {
-  if (!place.is_linked()) return;
-  auto& queue = place.limit->queue;
-  const bool was_first = &queue.front() == &place;
-  queue.erase(queue.iterator_to(place));
+void BufferQuota::leave(Client::Entry& entry) noexcept {
+  if (!entry.is_queued()) return;
+  auto& queue = entry.limit->queue;
+  const bool was_first = queue.begin() == entry.node;
+  entry.idle.splice(entry.idle.end(), queue, entry.node);
   if (!was_first) return;
-  if (place.limit == &thread_ && std::exchange(waits_for_process_, false)) turns_.leave(ring_);
-  if (!queue.empty()) queue.front().client->retry_();
+  if (entry.limit == &thread_ && std::exchange(waits_for_process_, false)) turns_.leave(ring_);
+  if (!queue.empty()) queue.front()->retry_();
 }
 
 bool BufferQuota::is_behind(Client& client) noexcept {
-  return std::ranges::any_of(client.places(), [&client](const Client::Place& place) {
-    return place.limit->has_before(client);
+  return std::ranges::any_of(client.entries(), [&client](const Client::Entry& entry) {
+    return entry.limit->has_before(client);
   });
 }
 
@@ -149,9 +149,9 @@ BufferQuota::Buffer BufferQuota::allocate(Client& client, uint64_t bytes, Charge
   const bool overtook = is_behind(client);
   client.held_ += bytes;
   if (!overtook && bytes > kGuaranteedBytes) ++large_in_order_;
-  for (const Client::Place& place : client.places()) {
-    place.limit->used += bytes;
-    if (overtook) place.limit->overtaking += bytes;
+  for (const Client::Entry& entry : client.entries()) {
+    entry.limit->used += bytes;
+    if (overtook) entry.limit->overtaking += bytes;
   }
   return {.data = data, .bytes = bytes, .overtook = overtook};
 }
@@ -159,23 +159,23 @@ BufferQuota::Buffer BufferQuota::allocate(Client& client, uint64_t bytes, Charge
 void BufferQuota::give_back(Client& client, Buffer buffer) noexcept {
   client.held_ -= buffer.bytes;
   if (!buffer.overtook && buffer.bytes > kGuaranteedBytes) --large_in_order_;
-  for (const Client::Place& place : client.places()) {
-    place.limit->used -= buffer.bytes;
-    if (buffer.overtook) place.limit->overtaking -= buffer.bytes;
+  for (const Client::Entry& entry : client.entries()) {
+    entry.limit->used -= buffer.bytes;
+    if (buffer.overtook) entry.limit->overtaking -= buffer.bytes;
   }
   pool_.give_back(buffer.data, buffer.bytes);
   if (buffer.bytes > kGuaranteedBytes && !turns_.may_go(ring_)) turns_.wake_first();
 }
 
 void BufferQuota::withdraw(Client& client) noexcept {
-  if (!client.places_.front().is_linked()) return;
+  if (!client.entries_.front().is_queued()) return;
   --queued_;
-  for (Client::Place& place : client.places()) leave(place);
+  for (Client::Entry& entry : client.entries()) leave(entry);
 }
 
-void BufferQuota::hurry(Client& client) noexcept {
+void BufferQuota::prioritize(Client& client) noexcept {
   withdraw(client);
-  client.hurries_ = true;
+  client.has_priority_ = true;
 }
 
 std::byte* BufferQuota::take_for_reply(uint64_t bytes) noexcept {

@@ -20,9 +20,9 @@
 #pragma once
 
 #include <array>
-#include <boost/intrusive/list.hpp>
 #include <cstdint>
 #include <functional>
+#include <list>
 #include <map>
 #include <span>
 #include <string>
@@ -60,23 +60,27 @@ class BufferQuota {
 
    private:
     friend BufferQuota;
-    struct Place : boost::intrusive::list_base_hook<> {
-      Client* client = nullptr;
+    // Its list node is made once, and moves to the limit's queue and back.
+    struct Entry {
+      [[nodiscard]] bool is_queued() const noexcept { return limit != nullptr && idle.empty(); }
+
       Limit* limit = nullptr;
+      std::list<Client*> idle;
+      std::list<Client*>::iterator node;
     };
     // At its export's limit, if there is one, and then at its thread's.
-    [[nodiscard]] std::span<Place> places() noexcept { return {places_.data(), place_count_}; }
+    [[nodiscard]] std::span<Entry> entries() noexcept { return {entries_.data(), entry_count_}; }
 
     [[nodiscard]] bool goes_before(const Client& other) const noexcept {
-      return hurries_ == other.hurries_ ? arrival_ < other.arrival_ : hurries_;
+      return has_priority_ == other.has_priority_ ? arrival_ < other.arrival_ : has_priority_;
     }
 
     const std::function<void()> retry_;
-    std::array<Place, 2> places_;
-    size_t place_count_ = 0;
+    std::array<Entry, 2> entries_;
+    size_t entry_count_ = 0;
     uint64_t held_ = 0;
     uint64_t arrival_ = 0;  // orders the queues; 0 if it has no request that had to queue
-    bool hurries_ = false;
+    bool has_priority_ = false;
   };
 
   // ring: the thread's. turns: shared by the server's threads. Both outlive this.
@@ -88,10 +92,11 @@ class BufferQuota {
   // client may then hold up others, until it repeats the request with success or calls withdraw().
   [[nodiscard]] Buffer take(Client& client, uint64_t bytes) noexcept;
   void give_back(Client& client, Buffer buffer) noexcept;
-  // Takes the client out of the queues, if it is in any. Its next take() returns to the same place.
+  // Takes the client out of the queues, if it is in any. Its next take() returns to the same
+  // position.
   void withdraw(Client& client) noexcept;
-  // From now on the client queues before those that do not hurry. It must repeat its request.
-  void hurry(Client& client) noexcept;
+  // From now on the client queues before those without priority. It must repeat its request.
+  void prioritize(Client& client) noexcept;
 
   // A small buffer for the headers of a reply, which cannot wait. Null if the system has no memory.
   [[nodiscard]] std::byte* take_for_reply(uint64_t bytes) noexcept;
@@ -113,20 +118,20 @@ class BufferQuota {
     [[nodiscard]] bool fits_first(uint64_t more) const noexcept;
     [[nodiscard]] bool may_overtake(uint64_t more) const noexcept;
     [[nodiscard]] bool has_before(const Client& client) const noexcept {
-      return !queue.empty() && queue.front().client != &client;
+      return !queue.empty() && queue.front() != &client;
     }
 
     const uint64_t bytes_max;
     uint64_t used = 0;
     uint64_t overtaking = 0;  // the part of `used` that overtook a queue
-    boost::intrusive::list<Client::Place> queue;
+    std::list<Client*> queue;
   };
 
   [[nodiscard]] Buffer take_more(Client& client, uint64_t bytes) noexcept;
   [[nodiscard]] Buffer take_first(Client& client, uint64_t bytes) noexcept;
   [[nodiscard]] bool advance(Client& client, uint64_t bytes) noexcept;
-  static void join(Client::Place& place) noexcept;
-  void leave(Client::Place& place) noexcept;
+  static void join(Client::Entry& entry) noexcept;
+  void leave(Client::Entry& entry) noexcept;
   [[nodiscard]] Buffer allocate(Client& client, uint64_t bytes, BufferPool::Charge charge) noexcept;
   [[nodiscard]] static bool is_behind(Client& client) noexcept;
 

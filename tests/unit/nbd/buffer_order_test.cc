@@ -229,7 +229,7 @@ TEST_F(BufferOrder, a_client_that_left_is_not_held_up_by_a_thread_that_waits_for
   EXPECT_TRUE(is_served(waiter));
 }
 
-TEST_F(BufferOrder, a_request_keeps_its_place_while_it_waits_for_a_client_that_left) {
+TEST_F(BufferOrder, a_request_keeps_its_position_while_it_waits_for_a_client_that_left) {
   start_patient({.memory_bytes_max = kPayloadBytesMax});
   NbdClient& holder = hold(connect("other"));
   NbdClient& first = ask(connect());
@@ -249,6 +249,8 @@ TEST_F(BufferOrder, an_idle_buffer_does_not_keep_the_process_over_its_limit) {
   start_patient({.memory = &memory_});
   NbdClient& client = connect();
   ASSERT_TRUE(finish(hold(client)));
+  ASSERT_EQ(client.call(Command::kFlush, 0, 0), 0U);
+  EXPECT_LE(memory_.taken(), memory_.capacity());
   EXPECT_TRUE(is_served(ask(client, 8 * kMiB), 8 * kMiB));
 }
 
