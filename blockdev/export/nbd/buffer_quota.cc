@@ -71,7 +71,7 @@ BufferQuota::Buffer BufferQuota::take(Client& client, uint64_t bytes) noexcept {
     was_short_ = true;
   } else {
     withdraw(client);
-    client.arrival_ = 0;
+    client.rank_.arrival = 0;
   }
   return buffer;
 }
@@ -92,19 +92,22 @@ BufferQuota::Buffer BufferQuota::take_first(Client& client, uint64_t bytes) noex
     if (!std::ranges::all_of(client.entries(), may_overtake)) return {};
     return allocate(client, bytes, Charge::kWithinLimit);
   }
-  // The process may never have enough, so one request at a time goes over its limit. Small buffers
-  // are not waited for: a client that stalls with only those is not closed early.
-  const bool goes_over = large_in_order_ == 0 && turns_.may_go(ring_);
+  // The process may never have enough, so one request at a time goes over its limit. A thread first
+  // waits for its own large buffers, and holds up no other thread meanwhile. It does not wait for
+  // small ones, since a client that stalls with only those is not closed early.
+  if (large_in_order_ > 0) return allocate(client, bytes, Charge::kWithinLimit);
   const Buffer buffer =
-      allocate(client, bytes, goes_over ? Charge::kOverLimit : Charge::kWithinLimit);
-  if (buffer.data == nullptr && !std::exchange(waits_for_process_, true)) turns_.join(ring_);
+      allocate(client, bytes, turns_.may_go(ring_) ? Charge::kOverLimit : Charge::kWithinLimit);
+  if (buffer.data == nullptr && !std::exchange(waits_for_process_, true)) {
+    turns_.join(ring_, client.rank_);
+  }
   return buffer;
 }
 
 // Queues the client at one limit after the other. True if it is the first at each, and has room.
 // While it waits for its export it is not in the thread's queue, so it holds up no other export.
 bool BufferQuota::advance(Client& client, uint64_t bytes) noexcept {
-  if (client.arrival_ == 0) client.arrival_ = ++arrivals_;
+  if (client.rank_.arrival == 0) client.rank_.arrival = turns_.next_arrival();
   if (!client.entries_.front().is_queued()) ++queued_;
   bool passes = true;
   for (Client::Entry& entry : client.entries()) {
@@ -122,9 +125,10 @@ void BufferQuota::join(Client::Entry& entry) noexcept {
   if (entry.is_queued()) return;
   auto& queue = entry.limit->queue;
   const auto earlier = std::find_if(queue.rbegin(), queue.rend(), [&entry](const Client* other) {
-    return other->goes_before(**entry.node);
+    return other->rank_.goes_before((*entry.node)->rank_);
   });
   queue.splice(earlier.base(), entry.idle);
+  if (entry.limit == &thread_ && queue.begin() == entry.node) leave_turns();
 }
 
 void BufferQuota::leave(Client::Entry& entry) noexcept {
@@ -133,8 +137,13 @@ void BufferQuota::leave(Client::Entry& entry) noexcept {
   const bool was_first = queue.begin() == entry.node;
   entry.idle.splice(entry.idle.end(), queue, entry.node);
   if (!was_first) return;
-  if (entry.limit == &thread_ && std::exchange(waits_for_process_, false)) turns_.leave(ring_);
+  if (entry.limit == &thread_) leave_turns();
   if (!queue.empty()) queue.front()->retry_();
+}
+
+// The thread's turn is that of the first in its queue, and ends when that changes.
+void BufferQuota::leave_turns() noexcept {
+  if (std::exchange(waits_for_process_, false)) turns_.leave(ring_);
 }
 
 bool BufferQuota::is_behind(Client& client) noexcept {
@@ -175,7 +184,7 @@ void BufferQuota::withdraw(Client& client) noexcept {
 
 void BufferQuota::prioritize(Client& client) noexcept {
   withdraw(client);
-  client.has_priority_ = true;
+  client.rank_.has_priority = true;
 }
 
 std::byte* BufferQuota::take_for_reply(uint64_t bytes) noexcept {

@@ -9,9 +9,9 @@
 //   queue      a connection that holds nothing may take all that is left, because one request can
 //              be that large. If that is too little, it queues at each limit in turn, in order of
 //              arrival. One that holds buffers does not queue: it might never read its replies.
-//   overtaking such a connection may pass the queues if its request fits and is small beside the
-//              limit. So clients that hold much and read no replies do not lock out the next one,
-//              and short requests do not slow down to the pace of the longest.
+//   overtaking a connection that holds nothing may pass the queues if its request fits and is small
+//              beside the limit. So clients that hold much and read no replies do not lock out the
+//              next one, and short requests do not slow down to the pace of the longest.
 //
 // What overtook a queue does not count against the first in it, whose wait therefore ends when the
 // earlier requests have.
@@ -71,16 +71,11 @@ class BufferQuota {
     // At its export's limit, if there is one, and then at its thread's.
     [[nodiscard]] std::span<Entry> entries() noexcept { return {entries_.data(), entry_count_}; }
 
-    [[nodiscard]] bool goes_before(const Client& other) const noexcept {
-      return has_priority_ == other.has_priority_ ? arrival_ < other.arrival_ : has_priority_;
-    }
-
     const std::function<void()> retry_;
     std::array<Entry, 2> entries_;
     size_t entry_count_ = 0;
     uint64_t held_ = 0;
-    uint64_t arrival_ = 0;  // orders the queues; 0 if it has no request that had to queue
-    bool has_priority_ = false;
+    Rank rank_;
   };
 
   // ring: the thread's. turns: shared by the server's threads. Both outlive this.
@@ -130,8 +125,9 @@ class BufferQuota {
   [[nodiscard]] Buffer take_more(Client& client, uint64_t bytes) noexcept;
   [[nodiscard]] Buffer take_first(Client& client, uint64_t bytes) noexcept;
   [[nodiscard]] bool advance(Client& client, uint64_t bytes) noexcept;
-  static void join(Client::Entry& entry) noexcept;
+  void join(Client::Entry& entry) noexcept;
   void leave(Client::Entry& entry) noexcept;
+  void leave_turns() noexcept;
   [[nodiscard]] Buffer allocate(Client& client, uint64_t bytes, BufferPool::Charge charge) noexcept;
   [[nodiscard]] static bool is_behind(Client& client) noexcept;
 
@@ -141,7 +137,6 @@ class BufferQuota {
   Limit thread_;
   const uint64_t export_bytes_max_;  // 0: exports have no limit
   std::map<std::string, Limit> exports_;
-  uint64_t arrivals_ = 0;
   uint32_t large_in_order_ = 0;     // buffers in use above kGuaranteedBytes that did not overtake
   uint32_t queued_ = 0;             // clients
   bool waits_for_process_ = false;  // the thread has joined turns_

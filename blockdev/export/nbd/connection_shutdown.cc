@@ -78,7 +78,7 @@ void Connection::check_hangup() noexcept {
 void Connection::stop_throttling() noexcept {
   if (queue_ == nullptr || std::exchange(unthrottled_, true)) return;
   queue_->stop_throttling();
-  context_.buffers.prioritize(quota_);
+  if (writer_ != nullptr) context_.buffers.prioritize(quota_);
 }
 
 // The client may have sent DISC and left, so what is in the socket is still read.

@@ -8,6 +8,7 @@
 #pragma once
 
 #include <atomic>
+#include <cstdint>
 #include <vector>
 
 #include "common/base/mutex.h"
@@ -15,22 +16,40 @@
 
 namespace strata::nbd {
 
+// Orders the requests that wait for buffers, on one thread and among threads.
+struct Rank {
+  [[nodiscard]] bool goes_before(const Rank& other) const noexcept {
+    return has_priority == other.has_priority ? arrival < other.arrival : has_priority;
+  }
+
+  bool has_priority = false;
+  uint64_t arrival = 0;  // 0: none yet
+};
+
 class MemoryTurns {
  public:
+  [[nodiscard]] uint64_t next_arrival() noexcept { return arrivals_.fetch_add(1) + 1; }
   // No other thread waits before this one.
   [[nodiscard]] bool may_go(const ring::Ring& thread) const noexcept {
     const ring::Ring* const first = first_.load();
     return first == nullptr || first == &thread;
   }
-  void join(ring::Ring& thread) noexcept;
+  // rank: of the request that the thread waits with.
+  void join(ring::Ring& thread, Rank rank) noexcept;
   // Wakes the thread that is then the first.
   void leave(ring::Ring& thread) noexcept;
   // Call after memory has been freed.
   void wake_first() noexcept;
 
  private:
+  struct Waiter {
+    ring::Ring* thread = nullptr;
+    Rank rank;
+  };
+
+  std::atomic<uint64_t> arrivals_{0};
   Mutex mutex_;
-  std::vector<ring::Ring*> waiting_ GUARDED_BY(mutex_);
+  std::vector<Waiter> waiting_ GUARDED_BY(mutex_);
   std::atomic<const ring::Ring*> first_{nullptr};  // of waiting_, for reading without the lock
 };
 

@@ -3,6 +3,7 @@
 
 #include <deque>
 
+#include "blockdev/export/nbd/memory_turns.h"
 #include "tests/unit/nbd/server_fixture.h"
 
 namespace strata::nbd {
@@ -72,6 +73,15 @@ class BufferOrder : public ServerTest {
     return poll(&reply, 1, 0) == 0;
   }
 
+  // No other request to "disk" starts until this client is closed.
+  NbdClient& leave_without_reading() {
+    NbdClient& leaver = hold(connect(), kShortBytes);
+    CHECK(leaver.send_all(NbdClient::request(0, 0, kLongBytes)));
+    leaver.shutdown_writes();
+    let_retry("other");
+    return leaver;
+  }
+
   // The holder's second request is there when its buffer is freed, and still comes last.
   void expect_order_of_arrival() {
     NbdClient& holder = connect();
@@ -116,15 +126,23 @@ TEST_F(BufferOrder, threads_take_turns_at_the_limit_of_the_process) {
   EXPECT_EQ(memory_.taken(), 0U);
 }
 
-TEST_F(BufferOrder, an_idle_thread_does_not_overtake_one_that_waits_for_its_own_buffers) {
+TEST_F(BufferOrder, a_new_request_does_not_take_the_memory_that_another_thread_waits_for) {
   start_patient({.threads = 2, .memory = &memory_});
-  NbdClient& holder = hold(connect(), 8 * kMiB);
-  NbdClient& on_idle_thread = connect();
-  NbdClient& beside_holder = ask(connect());
-  ask(on_idle_thread);
-  ASSERT_TRUE(finish(holder, 8 * kMiB));
-  ASSERT_TRUE(is_served(beside_holder));
-  EXPECT_TRUE(is_served(on_idle_thread));
+  memory_.take_always(memory_.limit() + 1);
+  NbdClient& first = ask(connect());
+  NbdClient& second = connect();
+  memory_.give_back(memory_.limit() + 1);  // this wakes no thread
+  ask(second);
+  ASSERT_TRUE(is_served(first));
+  EXPECT_TRUE(is_served(second));
+}
+
+TEST_F(BufferOrder, a_thread_that_waits_for_its_own_buffers_holds_up_no_other) {
+  start_patient({.threads = 2, .memory = &memory_});
+  hold(connect(), 8 * kMiB);
+  NbdClient& on_other_thread = connect();
+  ask(connect());
+  EXPECT_TRUE(is_served(ask(on_other_thread)));
 }
 
 TEST_F(BufferOrder, a_request_that_waits_for_its_export_holds_up_no_other_export) {
@@ -169,14 +187,6 @@ TEST_F(BufferOrder, requests_of_a_few_mebibytes_overtake_too_and_leave_room_for_
   EXPECT_TRUE(is_served(ask(connect(), kShortBytes), kShortBytes));
 }
 
-TEST_F(BufferOrder, a_thread_that_waits_for_the_process_leaves_others_what_fits) {
-  start_patient({.threads = 2, .memory = &memory_});
-  hold(connect(), 8 * kMiB);
-  NbdClient& on_other_thread = connect();
-  ask(connect());
-  EXPECT_TRUE(is_served(ask(on_other_thread, 8 * kMiB), 8 * kMiB));
-}
-
 TEST_F(BufferOrder, a_small_write_that_stalls_holds_up_no_long_request) {
   start_patient({.memory = &memory_});
   ask(connect(), 4 * kKiB, Command::kWrite);
@@ -199,10 +209,11 @@ TEST_F(BufferOrder, a_client_that_holds_buffers_gets_no_more_while_another_waits
 }
 
 TEST_F(BufferOrder, a_client_that_is_closed_gives_up_its_turn) {
-  start_patient({.threads = 2, .memory = &memory_});
+  start_patient({.threads = 3, .memory = &memory_});
   NbdClient& holder = hold(connect());
   NbdClient& closed = ask(connect("other"));
   NbdClient& other_thread = ask(connect());
+  connect();  // on the holder's thread
   NbdClient& same_thread = ask(connect());
   server_->disconnect("other");
   ASSERT_TRUE(closed.at_end());
@@ -211,7 +222,6 @@ TEST_F(BufferOrder, a_client_that_is_closed_gives_up_its_turn) {
   EXPECT_TRUE(is_served(same_thread));
 }
 
-// No request of a volume starts before the writes of a client that has left it.
 TEST_F(BufferOrder, a_client_that_left_goes_first_so_that_its_volume_can_go_on) {
   start_patient({.memory_bytes_max = kPayloadBytesMax});
   hold(connect("other"), kPayloadBytesMax / 2);
@@ -220,13 +230,14 @@ TEST_F(BufferOrder, a_client_that_left_goes_first_so_that_its_volume_can_go_on) 
   expect_alive();
 }
 
-TEST_F(BufferOrder, a_client_that_left_is_not_held_up_by_a_thread_that_waits_for_it) {
-  start_patient({.threads = 2, .memory = &memory_});
-  NbdClient& holder = hold(connect());
-  NbdClient& waiter = ask(connect());
-  ask(connect(), kLongBytes, Command::kWrite).shutdown_writes();
+TEST_F(BufferOrder, a_request_that_waits_for_a_client_that_left_holds_up_no_other_volume) {
+  start_patient({.memory_bytes_max = kPayloadBytesMax});
+  NbdClient& holder = hold(connect("other"));
+  ask(connect());
+  NbdClient& later = ask(connect("other"));
+  leave_without_reading();
   ASSERT_TRUE(finish(holder));
-  EXPECT_TRUE(is_served(waiter));
+  EXPECT_TRUE(is_served(later));
 }
 
 TEST_F(BufferOrder, a_request_keeps_its_position_while_it_waits_for_a_client_that_left) {
@@ -234,10 +245,7 @@ TEST_F(BufferOrder, a_request_keeps_its_position_while_it_waits_for_a_client_tha
   NbdClient& holder = hold(connect("other"));
   NbdClient& first = ask(connect());
   NbdClient& second = ask(connect("other"));
-  NbdClient& leaver = hold(connect(), kShortBytes);
-  ASSERT_TRUE(leaver.send_all(NbdClient::request(0, 0, kLongBytes)));
-  leaver.shutdown_writes();
-  let_retry("other");
+  NbdClient& leaver = leave_without_reading();
   ASSERT_EQ(shutdown(leaver.fd(), SHUT_RDWR), 0);
   let_retry();
   ASSERT_TRUE(finish(holder));
@@ -263,6 +271,21 @@ TEST_F(BufferOrder, an_idle_thread_frees_its_buffers_when_the_limit_falls_below_
   memory_.set_untracked(memory_.limit());
   ASSERT_GT(memory_.taken(), memory_.capacity());
   EXPECT_TRUE(is_served(ask(connect(), 4 * kMiB), 4 * kMiB));
+}
+
+TEST(MemoryTurns, threads_go_by_the_priority_and_arrival_of_their_requests) {
+  std::vector<std::unique_ptr<ring::Ring>> threads(3);
+  for (auto& thread : threads) thread = ring::Ring::create({}).value();
+  MemoryTurns turns;
+  const Rank early{.arrival = turns.next_arrival()};
+  turns.join(*threads[2], {.arrival = turns.next_arrival()});
+  turns.join(*threads[1], early);
+  turns.join(*threads[0], {.has_priority = true, .arrival = turns.next_arrival()});
+  for (size_t first = 0; first < threads.size(); ++first) {
+    for (size_t i = 0; i < threads.size(); ++i) EXPECT_EQ(turns.may_go(*threads[i]), i == first);
+    turns.leave(*threads[first]);
+  }
+  for (const auto& thread : threads) EXPECT_TRUE(turns.may_go(*thread));
 }
 
 }  // namespace
