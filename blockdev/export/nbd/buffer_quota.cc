@@ -71,7 +71,7 @@ BufferQuota::Buffer BufferQuota::take(Client& client, uint64_t bytes) noexcept {
     was_short_ = true;
   } else {
     withdraw(client);
-    client.rank_.arrival = 0;
+    client.rank_ = {};
   }
   return buffer;
 }
@@ -107,7 +107,7 @@ BufferQuota::Buffer BufferQuota::take_first(Client& client, uint64_t bytes) noex
 // Queues the client at one limit after the other. True if it is the first at each, and has room.
 // While it waits for its export it is not in the thread's queue, so it holds up no other export.
 bool BufferQuota::advance(Client& client, uint64_t bytes) noexcept {
-  if (client.rank_.arrival == 0) client.rank_.arrival = turns_.next_arrival();
+  if (client.rank_.arrival == 0) client.rank_ = turns_.next_rank(client.has_priority_);
   if (!client.entries_.front().is_queued()) ++queued_;
   bool passes = true;
   for (Client::Entry& entry : client.entries()) {
@@ -184,7 +184,8 @@ void BufferQuota::withdraw(Client& client) noexcept {
 
 void BufferQuota::prioritize(Client& client) noexcept {
   withdraw(client);
-  client.rank_.has_priority = true;
+  client.has_priority_ = true;
+  client.rank_ = {};
 }
 
 std::byte* BufferQuota::take_for_reply(uint64_t bytes) noexcept {

@@ -76,6 +76,7 @@ class BufferQuota {
     size_t entry_count_ = 0;
     uint64_t held_ = 0;
     Rank rank_;
+    bool has_priority_ = false;
   };
 
   // ring: the thread's. turns: shared by the server's threads. Both outlive this.
@@ -90,7 +91,7 @@ class BufferQuota {
   // Takes the client out of the queues, if it is in any. Its next take() returns to the same
   // position.
   void withdraw(Client& client) noexcept;
-  // From now on the client queues before those without priority. It must repeat its request.
+  // Gives the client's requests priority (see MemoryTurns). It must repeat the one that waits.
   void prioritize(Client& client) noexcept;
 
   // A small buffer for the headers of a reply, which cannot wait. Null if the system has no memory.

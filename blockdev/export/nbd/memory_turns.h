@@ -19,16 +19,22 @@ namespace strata::nbd {
 // Orders the requests that wait for buffers, on one thread and among threads.
 struct Rank {
   [[nodiscard]] bool goes_before(const Rank& other) const noexcept {
-    return has_priority == other.has_priority ? arrival < other.arrival : has_priority;
+    return round == other.round ? arrival < other.arrival : round < other.round;
   }
 
-  bool has_priority = false;
-  uint64_t arrival = 0;  // 0: none yet
+  uint64_t round = 0;
+  uint64_t arrival = 0;  // 0: it has no rank yet
 };
 
 class MemoryTurns {
  public:
-  [[nodiscard]] uint64_t next_arrival() noexcept { return arrivals_.fetch_add(1) + 1; }
+  // How many later requests with priority may pass another. Without a bound they could starve it.
+  static constexpr uint64_t kPassesMax = 8;
+
+  [[nodiscard]] Rank next_rank(bool has_priority) noexcept {
+    return {.round = has_priority ? rounds_.fetch_add(1) : rounds_.load() + kPassesMax,
+            .arrival = arrivals_.fetch_add(1) + 1};
+  }
   // No other thread waits before this one.
   [[nodiscard]] bool may_go(const ring::Ring& thread) const noexcept {
     const ring::Ring* const first = first_.load();
@@ -48,6 +54,7 @@ class MemoryTurns {
   };
 
   std::atomic<uint64_t> arrivals_{0};
+  std::atomic<uint64_t> rounds_{0};  // one for each request with priority
   Mutex mutex_;
   std::vector<Waiter> waiting_ GUARDED_BY(mutex_);
   std::atomic<const ring::Ring*> first_{nullptr};  // of waiting_, for reading without the lock

@@ -230,6 +230,23 @@ TEST_F(BufferOrder, a_client_that_left_goes_first_so_that_its_volume_can_go_on) 
   expect_alive();
 }
 
+TEST_F(BufferOrder, a_client_that_left_passes_a_request_only_a_few_times) {
+  start_patient({.memory_bytes_max = kPayloadBytesMax});
+  constexpr uint32_t kHalf = kPayloadBytesMax / 2;
+  NbdClient& holder = hold(connect("other"), kHalf);
+  NbdClient& waiter = ask(connect("other"));
+  // Each of its requests fits beside the holder's, but is too long to overtake.
+  NbdClient& leaver = connect();
+  const ByteVector read = NbdClient::request(0, 0, 8 * kMiB);
+  for (uint64_t i = 0; i <= MemoryTurns::kPassesMax; ++i) ASSERT_TRUE(leaver.send_all(read));
+  leaver.shutdown_writes();
+  for (uint64_t i = 0; i < MemoryTurns::kPassesMax; ++i) ASSERT_TRUE(is_served(leaver, 8 * kMiB));
+  let_retry("other");
+  ASSERT_TRUE(finish(holder, kHalf));
+  ASSERT_TRUE(is_served(waiter));
+  EXPECT_TRUE(is_served(leaver, 8 * kMiB));
+}
+
 TEST_F(BufferOrder, a_request_that_waits_for_a_client_that_left_holds_up_no_other_volume) {
   start_patient({.memory_bytes_max = kPayloadBytesMax});
   NbdClient& holder = hold(connect("other"));
@@ -277,10 +294,10 @@ TEST(MemoryTurns, threads_go_by_the_priority_and_arrival_of_their_requests) {
   std::vector<std::unique_ptr<ring::Ring>> threads(3);
   for (auto& thread : threads) thread = ring::Ring::create({}).value();
   MemoryTurns turns;
-  const Rank early{.arrival = turns.next_arrival()};
-  turns.join(*threads[2], {.arrival = turns.next_arrival()});
+  const Rank early = turns.next_rank(false);
+  turns.join(*threads[2], turns.next_rank(false));
   turns.join(*threads[1], early);
-  turns.join(*threads[0], {.has_priority = true, .arrival = turns.next_arrival()});
+  turns.join(*threads[0], turns.next_rank(true));
   for (size_t first = 0; first < threads.size(); ++first) {
     for (size_t i = 0; i < threads.size(); ++i) EXPECT_EQ(turns.may_go(*threads[i]), i == first);
     turns.leave(*threads[first]);
