@@ -1,5 +1,6 @@
 """`./dev bench beside`: runs the rows beside-* of the object and block benchmarks against a released commit's program,
-and fails if one has fallen by more than its noise."""
+and fails if one has fallen by more than its noise. A row that is slower, but within its noise, is named as not
+settled."""
 
 import argparse
 import functools
@@ -8,7 +9,8 @@ import subprocess
 import sys
 from collections.abc import Sequence
 
-from bench.beside.fallen import Rows, fallen_rows
+from bench.beside.fallen import Rows
+from bench.beside.verdict import Verdict
 from bench.block import rows_beside
 from bench.common.command import run_other_bench
 from bench.common.documents import parse_json
@@ -36,17 +38,15 @@ def main() -> int:
     built = subprocess.run([ROOT / "tools/build_released.sh", given.commit], stdout=subprocess.PIPE, text=True)
     if built.returncode != 0:
         return built.returncode
-    count, fallen = 0, []
+    verdict = Verdict()
     for bench in [given.only] if given.only else ROWS:
         measure = functools.partial(_measure, given, built.stdout.strip(), bench)
         try:
-            first = measure(bench, ROWS[bench])
-            fallen += fallen_rows(first, functools.partial(measure, bench + "-again"))
+            verdict.add(measure(bench, ROWS[bench]), functools.partial(measure, bench + "-again"))
         except subprocess.CalledProcessError as error:
             return error.returncode
-        count += len(first)
-    print(*fallen, f"{count - len(fallen)} passed, {len(fallen)} failed", sep="\n")
-    return 1 if fallen else 0
+    print(verdict)
+    return 1 if verdict.fallen else 0
 
 
 if __name__ == "__main__":

@@ -6,11 +6,15 @@ from typing import Any
 Rows = Sequence[Mapping[str, Any]]
 
 
+def pair_ratios(row: Mapping[str, Any]) -> list[float]:
+    return [ours["value"] / other["value"] for ours, other in zip(row["ours"], row["other"], strict=True)]
+
+
 def _suspects(rows: Rows) -> dict[str, str]:
     """A line for each row whose median misses its target and that lost every pair of neighbouring runs."""
     lines = {}
     for row in rows:
-        ratios = [ours["value"] / other["value"] for ours, other in zip(row["ours"], row["other"], strict=True)]
+        ratios = pair_ratios(row)
         if not row["ok"] and max(ratios) < 1:
             lines[row["name"]] = (f"{row['name']} has fallen to {row['reached']:.2f} "
                                   f"({min(ratios):.2f} to {max(ratios):.2f})")

@@ -22,7 +22,7 @@ STOP_SECONDS = 60  # for a part to unmount and remove what it made
 POLL_SECONDS = 0.05
 INTERRUPTS = (signal.SIGINT, signal.SIGTERM, signal.SIGHUP)
 REPORTS = ("tests.log", "sanitizers.log")  # in a build folder, where the next run of CTest replaces them
-COUNTS = re.compile(r"^(?:\w+: )?(\d+ passed, (\d+) failed(?:, (\d+) skipped)?)", re.MULTILINE)
+COUNTS = re.compile(r"^(?:\w+: )?(\d+ passed, (\d+) failed(?:, (\d+) skipped)?(?:, \d+ not settled)?)", re.MULTILINE)
 
 
 def _reaped_cpu_seconds() -> float:
