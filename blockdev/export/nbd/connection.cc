@@ -91,6 +91,7 @@ Connection::Connection(ConnectionContext context, Listener arrival, uint64_t id)
   const SteadyTime greet_at = context.greeting_delay.greet_at(context.now);
   if (greet_at > context.now) greet_at_ = greet_at;
   set_due(Deadline::after(context.options.handshake_time).when());
+  slow_handshake_end_ = Deadline::after(context.options.slow_handshake_time).when();
 }
 
 Connection::~Connection() {
@@ -263,6 +264,7 @@ void Connection::feed_handshake() noexcept {
   receive_begin_ += step.consumed;
   handshake_state_ = step.state;
   if (negotiation_->has_foreign_client()) context_.greeting_delay.saw_foreign_client(context_.now);
+  if (step.state == Negotiation::State::kWait) set_due(slow_handshake_end_);
   if (step.state != Negotiation::State::kTransmission) return;
   // Acquire everything that transmission needs before the client is told of success.
   lease_ = negotiation_->take_lease();

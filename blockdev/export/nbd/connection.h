@@ -269,6 +269,7 @@ class Connection {
   std::unique_ptr<Negotiation> negotiation_;
   PollTimer poll_timer_;
   std::optional<SteadyTime> greet_at_;  // absent: the greeting is not delayed
+  SteadyTime slow_handshake_end_;
   ByteVector handshake_out_;
   size_t handshake_sent_ = 0;
   Negotiation::State handshake_state_ = Negotiation::State::kContinue;

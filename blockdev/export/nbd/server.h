@@ -50,6 +50,9 @@ struct ServerOptions {
   Duration short_stall_time = std::chrono::seconds(5);
   // From the accept to the end of the handshake; then the connection is closed.
   Duration handshake_time = std::chrono::seconds(30);
+  // The same once the client has asked for an export that must be waited for. On Ceph, the lock of
+  // a server that has died can last over 30 seconds.
+  Duration slow_handshake_time = std::chrono::minutes(2);
   // The context for new TLS sessions; outlives the server. Needed if a listener's mode is not kOff.
   const tls::CurrentContext* tls = nullptr;
   // The process-wide memory budget for buffers; null: no limit. Outlives the server.
