@@ -1,6 +1,6 @@
 """`./dev bench beside`: runs the rows beside-* of the object and block benchmarks against a released commit's program,
-and fails if one has fallen by more than its noise. A row that is slower, but within its noise, is named as not
-settled."""
+and fails if one has fallen by more than its noise. A row that is slower, but not in every pair of runs, is named
+as not settled."""
 
 import argparse
 import functools
