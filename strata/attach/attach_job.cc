@@ -29,6 +29,8 @@ namespace {
 namespace fs = std::filesystem;
 
 constexpr std::chrono::seconds kConnectTime{20};
+// On Ceph, the lock of a server that has died lasts 30 seconds. A cloud's attach has 50 in all.
+constexpr std::chrono::seconds kOpenVolumeTime{45};
 constexpr std::chrono::seconds kInheritedLockTime{5};
 constexpr int kNbdDevices = 16;
 
@@ -171,7 +173,7 @@ Status AttachJob::connect_fuse(host::Attachment& attachment, const std::string& 
             host::is_mounted(disk) && stat(disk.c_str(), &info) == 0 && info.st_size > 0;
         return served || processes_logging_to(store_.log_path(volume_)).empty();
       },
-      kConnectTime);
+      kOpenVolumeTime);
   if (!ready || !host::is_mounted(disk)) {
     return Error(Code::kIo, fmt::format("the volume cannot be shown as a file: {}", log_end()));
   }

@@ -48,7 +48,7 @@ class AsyncLeases {
   void stop() { queue_.stop(); }
 
  private:
-  // Threads start on demand. Further work is queued: a lease takes a few seconds at most.
+  // Threads start on demand. Further work is queued, behind leases that may wait for Ceph.
   static constexpr size_t kThreadsMax = 8;
   void run(std::function<void()> work);
 
