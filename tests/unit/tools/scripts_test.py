@@ -77,5 +77,13 @@ class Scripts(unittest.TestCase):
         self.assertEqual([checkout.plan(name) for name in ("asan", "tsan")], ["tests/fuzz", ""])
 
 
+class Build(unittest.TestCase):
+    def test_an_option_is_not_taken_for_a_preset(self):
+        run = subprocess.run(["./dev", "build", "--help"], cwd=ROOT, capture_output=True, text=True, timeout=60)
+        self.assertEqual(run.returncode, 2)
+        self.assertIn("build [PRESET]", run.stderr)
+        self.assertFalse((ROOT / "build/--help").exists())
+
+
 if __name__ == "__main__":
     unittest.main()
