@@ -6,6 +6,7 @@
 #include <algorithm>
 #include <array>
 #include <cerrno>
+#include <set>
 #include <utility>
 
 #include "blockdev/volume/rbd/settings.h"
@@ -35,11 +36,11 @@ constexpr ceph::Preference kSpareThreads{"librados_thread_count", "2", "8"};
 
 Result<std::shared_ptr<Connection>> Connection::open(const std::string& pool,
                                                      std::shared_ptr<ceph::Cluster> cluster,
-                                                     Use use) {
+                                                     Threads threads) {
   TRY_ASSIGN(const RbdFunctions* const api, rbd_functions());
   if (cluster == nullptr) {
     std::vector preferences(kLinkPreferences.begin(), kLinkPreferences.end());
-    preferences.push_back(use == Use::kDisks ? kOneThread : kSpareThreads);
+    preferences.push_back(threads == Threads::kOne ? kOneThread : kSpareThreads);
     preferences.insert(preferences.end(), kRequiredSettings.begin(), kRequiredSettings.end());
     TRY_ASSIGN(cluster, ceph::Cluster::connect({}, preferences));
   }
@@ -47,7 +48,7 @@ Result<std::shared_ptr<Connection>> Connection::open(const std::string& pool,
   const std::string advice = fmt::format(
       "name a replicated pool, and run `rbd config pool set POOL rbd_default_data_pool {}`", pool);
   TRY(ceph::check_replicated(*cluster, pool, advice));
-  return std::shared_ptr<Connection>(new Connection(*api, std::move(opened)));
+  return std::shared_ptr<Connection>(new Connection(*api, std::move(opened), threads));
 }
 
 Status Connection::check_space() {
@@ -87,20 +88,19 @@ Error Connection::error(int64_t result, std::string_view what) noexcept {
   return errno_error(static_cast<int>(-result), what);
 }
 
-Result<std::shared_ptr<Connection>> DiskConnections::take() {
+Result<std::shared_ptr<Connection>> DiskConnections::take(Connection::Threads threads) {
   {
     const MutexLock lock(mutex_);
     const std::shared_ptr<Connection>* best = nullptr;
     size_t sound = 0;
     for (const std::shared_ptr<Connection>& connection : connections_) {
-      if (connection->lost()) continue;
+      if (connection->lost() || connection->threads() != threads) continue;
       ++sound;
       if (best == nullptr || connection.use_count() < best->use_count()) best = &connection;
     }
     if (best != nullptr && (best->use_count() == 1 || sound >= kConnectionsMax)) return *best;
   }
-  TRY_ASSIGN(std::shared_ptr<Connection> connection,
-             Connection::open(pool_, nullptr, Connection::Use::kDisks));
+  TRY_ASSIGN(std::shared_ptr<Connection> connection, Connection::open(pool_, nullptr, threads));
   const MutexLock lock(mutex_);
   connections_.push_back(connection);
   return connection;
@@ -115,10 +115,10 @@ void DiskConnections::set_drives_full(bool full) {
 void DiskConnections::close_spare() {
   std::vector<std::shared_ptr<Connection>> ending;  // destroyed after the mutex is released
   const MutexLock lock(mutex_);
-  bool has_spare = false;
+  std::set<Connection::Threads> spare;
   for (std::shared_ptr<Connection>& connection : connections_) {
     if (connection.use_count() > 1) continue;
-    if (connection->lost() || std::exchange(has_spare, true))
+    if (connection->lost() || !spare.insert(connection->threads()).second)
       ending.push_back(std::move(connection));
   }
   std::erase(connections_, nullptr);

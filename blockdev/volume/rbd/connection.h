@@ -20,15 +20,17 @@ namespace strata::rbd {
 
 class Connection {
  public:
-  // A connection for disks hangs for ever if it opens an image whose data pool is gone.
-  enum class Use : uint8_t { kAnything, kDisks };
+  // With one thread a request costs less. But such a connection hangs for ever if it opens an image
+  // whose data pool is gone, so it is only for images without a data pool.
+  enum class Threads : uint8_t { kSeveral, kOne };
   // cluster: a shared cluster handle, or null to open a private one.
   [[nodiscard]] static Result<std::shared_ptr<Connection>> open(
-      const std::string& pool, std::shared_ptr<ceph::Cluster> cluster, Use use = Use::kAnything);
+      const std::string& pool, std::shared_ptr<ceph::Cluster> cluster, Threads threads);
 
   [[nodiscard]] const RbdFunctions& api() const noexcept { return api_; }
   [[nodiscard]] const ceph::Pool& pool() const noexcept { return *pool_; }
   [[nodiscard]] rados_ioctx_t handle() const noexcept { return pool_->handle(); }
+  [[nodiscard]] Threads threads() const noexcept { return threads_; }
   [[nodiscard]] bool lost() const noexcept { return lost_.load(std::memory_order_relaxed); }
 
   // Asks the monitors whether the pool, or its data pool, is full: kNoSpace if so.
@@ -50,10 +52,11 @@ class Connection {
   void record_result(int64_t result) noexcept;
 
  private:
-  Connection(const RbdFunctions& api, std::unique_ptr<ceph::Pool> pool)
-      : api_(api), pool_(std::move(pool)) {}
+  Connection(const RbdFunctions& api, std::unique_ptr<ceph::Pool> pool, Threads threads)
+      : api_(api), pool_(std::move(pool)), threads_(threads) {}
   const RbdFunctions& api_;
   const std::unique_ptr<ceph::Pool> pool_;
+  const Threads threads_;
   std::atomic<bool> lost_{false};
   std::atomic<bool> drives_full_{false};
 };
@@ -62,13 +65,13 @@ class Connection {
 // own, up to a limit. A server that loses one volume then keeps the others.
 class DiskConnections {
  public:
-  // Each connection costs a dozen threads.
+  // Of each kind. Each connection costs a dozen threads or more.
   static constexpr size_t kConnectionsMax = 16;
 
   explicit DiskConnections(std::string pool) : pool_(std::move(pool)) {}
-  // An unused connection, or else the least used one.
-  [[nodiscard]] Result<std::shared_ptr<Connection>> take();
-  // Closes lost connections, and all unused ones but one.
+  // An unused connection of this kind, or else the least used one.
+  [[nodiscard]] Result<std::shared_ptr<Connection>> take(Connection::Threads threads);
+  // Closes lost connections, and all unused ones but one of each kind.
   void close_spare();
   void set_drives_full(bool full);
 

@@ -137,6 +137,11 @@ Result<uint64_t> Image::object_bytes() {
   return stripes == 1 ? info.obj_size : uint64_t{0};
 }
 
+bool Image::has_data_pool() {
+  const ceph::Pool& pool = connection_->pool();
+  return api().get_data_pool_id(handle_) != pool.api().ioctx_get_id(pool.handle());
+}
+
 bool Image::has_lost_data_pool() {
   const ceph::Pool& pool = connection_->pool();
   rados_ioctx_t data_pool = nullptr;

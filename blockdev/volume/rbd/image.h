@@ -50,6 +50,8 @@ class Image {
   [[nodiscard]] Result<std::map<std::string, std::string>> settings();
   // The size of its objects, which follow one after the other; 0 if the image is striped.
   [[nodiscard]] Result<uint64_t> object_bytes();
+  // Whether its bytes are in another pool than its header.
+  [[nodiscard]] bool has_data_pool();
   [[nodiscard]] bool has_lost_data_pool();
   // Clients that have it open for writing, this handle included.
   [[nodiscard]] Result<size_t> users();

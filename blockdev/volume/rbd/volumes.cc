@@ -47,6 +47,13 @@ Error lost_data_pool(const Metadata& volume) {
           fmt::format("the Ceph pool with the data of the volume '{}' is gone", volume.name)};
 }
 
+// It is no use to ask whether the data pool still exists: another connection may know better.
+Connection::Threads threads_for(std::shared_ptr<Connection> connection, const std::string& image) {
+  const auto seen = Image::open_to_read(std::move(connection), image);
+  return seen.ok() && !(*seen)->has_data_pool() ? Connection::Threads::kOne
+                                                : Connection::Threads::kSeveral;
+}
+
 Error used_elsewhere(const ClusterVolume& volume) {
   return Error(Code::kConflict, volume::kInUseReason,
                fmt::format("the volume '{}' is open on another gateway, or was until half a minute "
@@ -58,7 +65,8 @@ Error used_elsewhere(const ClusterVolume& volume) {
 
 Result<RbdVolumes::Session> RbdVolumes::connect(std::shared_ptr<ceph::Cluster> cluster) {
   Session made;
-  TRY_ASSIGN(made.connection, Connection::open(pool_, std::move(cluster)));
+  TRY_ASSIGN(made.connection,
+             Connection::open(pool_, std::move(cluster), Connection::Threads::kSeveral));
   made.records = std::make_shared<Records>(made.connection);
   TRY(made.records->open());
   (void)made.connection->check_space();
@@ -330,18 +338,16 @@ Status RbdVolumes::set(const ClusterVolume& volume, const volume::Provision& pro
 }
 
 Result<std::unique_ptr<volume::ClusterDisk>> RbdVolumes::open(const ClusterVolume& volume) {
-  if (const auto seen = Image::open_to_read(session().connection, volume.image);
-      seen.ok() && (*seen)->has_lost_data_pool()) {
-    return lost_data_pool(volume.metadata);
-  }
-  TRY_ASSIGN(std::shared_ptr<Connection> connection, disk_connections_.take());
+  const Connection::Threads threads = threads_for(session().connection, volume.image);
+  TRY_ASSIGN(std::shared_ptr<Connection> connection, disk_connections_.take(threads));
   Result<std::unique_ptr<Image>> opened = Image::open(connection, volume.image);
   // A connection may have been fenced while it was idle.
   for (size_t tries = 0; connection->lost() && tries < DiskConnections::kConnectionsMax; ++tries) {
-    TRY_ASSIGN(connection, disk_connections_.take());
+    TRY_ASSIGN(connection, disk_connections_.take(threads));
     opened = Image::open(connection, volume.image);
   }
   TRY_ASSIGN(std::unique_ptr<Image> image, std::move(opened));
+  if (image->has_lost_data_pool()) return lost_data_pool(volume.metadata);
   connection->set_drives_full(session().connection->drives_full());
   TRY(enter_as_user(session(), volume.metadata.id, *image));
   // Over the same connection: once fenced, it cannot overwrite the next writer's row.

@@ -32,6 +32,7 @@ struct RadosFunctions {
   CEPH_FUNCTION(rados, ioctx_create);
   CEPH_FUNCTION(rados, ioctx_create2);
   CEPH_FUNCTION(rados, ioctx_destroy);
+  CEPH_FUNCTION(rados, ioctx_get_id);
   CEPH_FUNCTION(rados, ioctx_get_pool_name);
   CEPH_FUNCTION(rados, ioctx_set_namespace);
   CEPH_FUNCTION(rados, set_pool_full_try);
