@@ -21,6 +21,15 @@ class FullDisk : public ::testing::Test {
   void SetUp() override {
     fixture_.ledger = std::make_shared<io::SpaceLedger>(&clock_);
     ASSERT_TRUE(fixture_.start().ok());
+    // A new drive's reserve file grows in the background.
+    const Deadline end = Deadline::after(std::chrono::seconds(60));
+    for (size_t i = 0; i < kDrivesOnDisk; ++i) {
+      const std::string reserve = "/d" + std::to_string(i) + "/reserve";
+      while (disk_.info(reserve).value().allocated_bytes < fixture_.reserve_file_bytes) {
+        ASSERT_FALSE(end.passed(std::chrono::steady_clock::now())) << reserve;
+        std::this_thread::yield();
+      }
+    }
   }
 
   // Another program writes until there is nothing left.
