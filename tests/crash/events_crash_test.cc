@@ -3,7 +3,6 @@
 #include <gtest/gtest.h>
 
 #include <set>
-#include <thread>
 
 #include "common/base/log.h"
 #include "common/runtime/async/when_all.h"
@@ -12,6 +11,7 @@
 #include "tests/support/manual_clock.h"
 #include "tests/support/replica_fixture.h"
 #include "tests/support/seeds.h"
+#include "tests/unit/replica/reserve_wait.h"
 
 namespace strata::events {
 namespace {
@@ -118,16 +118,6 @@ TEST(EventsCrash, a_power_cut_while_events_are_parked_loses_none_and_keeps_their
   log::start(log::Level::kWarning, log::Format::kHuman);
 }
 
-// A new drive's reserve file grows in the background.
-bool gets_reserve(io::FileSystem& disk, uint64_t bytes) {
-  const Deadline end = Deadline::after(testing::kEventPatience);
-  while (disk.info("/d0/reserve").value().allocated_bytes < bytes) {
-    if (end.passed(std::chrono::steady_clock::now())) return false;
-    std::this_thread::yield();
-  }
-  return true;
-}
-
 TEST(EventsCrash, on_a_full_disk_deletes_have_their_events_and_the_backlog_drains) {
   io::ManualClock clock;
   io::MemoryFileSystem disk({.capacity_bytes = 512 * kMiB});
@@ -140,7 +130,7 @@ TEST(EventsCrash, on_a_full_disk_deletes_have_their_events_and_the_backlog_drain
   ASSERT_TRUE(fixture.run(server.objects.create_bucket({.name = "box"})).ok());
   ASSERT_TRUE(fixture.run(server.subscribe({testing::puts_and_deletes("one")})).ok());
   ASSERT_TRUE(fixture.run(server.put("k", "before")).ok());
-  ASSERT_TRUE(gets_reserve(disk, fixture.reserve_file_bytes));
+  ASSERT_TRUE(tests::gets_reserves(fixture));
   const auto others = disk.open("/others", {.write = true, .create = true}).value();
   ASSERT_TRUE(others->allocate(0, disk.space("/").value().available_bytes).ok());
   clock.advance(io::kSpaceAge * 2);

@@ -6,6 +6,7 @@
 #include "tests/disk/memory_file_system.h"
 #include "tests/support/manual_clock.h"
 #include "tests/support/replica_fixture.h"
+#include "tests/unit/replica/reserve_wait.h"
 
 namespace strata::store::local {
 namespace {
@@ -21,15 +22,7 @@ class FullDisk : public ::testing::Test {
   void SetUp() override {
     fixture_.ledger = std::make_shared<io::SpaceLedger>(&clock_);
     ASSERT_TRUE(fixture_.start().ok());
-    // A new drive's reserve file grows in the background.
-    const Deadline end = Deadline::after(std::chrono::seconds(60));
-    for (size_t i = 0; i < kDrivesOnDisk; ++i) {
-      const std::string reserve = "/d" + std::to_string(i) + "/reserve";
-      while (disk_.info(reserve).value().allocated_bytes < fixture_.reserve_file_bytes) {
-        ASSERT_FALSE(end.passed(std::chrono::steady_clock::now())) << reserve;
-        std::this_thread::yield();
-      }
-    }
+    ASSERT_TRUE(tests::gets_reserves(fixture_));
   }
 
   // Another program writes until there is nothing left.
